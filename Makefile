@@ -73,7 +73,7 @@ verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers acc
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
 	@$(GO) build -o $(BIN) ./cmd/milepost
-	@$(GO) test -vet=off ./cmd/milepost/internal/upgrade -run '^TestRollingUpgradeFromRelease$$' -count 1 -v \
+	@$(GO) test -vet=off ./cmd/milepost -run '^TestRollingUpgradeFromRelease$$' -count 1 -v \
 	  -args -upgrade.from "$(abspath $<)" -upgrade.to "$(abspath $(BIN))"
 
 sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members

@@ -45,6 +45,7 @@ func (s *site) edit(name, old, new string) {
 
 // away hides a file or directory, as if its disk were unmounted. The method back restores it.
 func (s *site) away(name string) { s.check(os.Rename(s.path(name), s.path("away"))) }
+
 func (s *site) back(name string) { s.check(os.Rename(s.path("away"), s.path(name))) }
 
 // leaveOwnedByRoot gives the service user ownership of everything except one file.

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/message"
 
 	"github.com/milepost-log/milepost/certs/fault/codes"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/internal/rfc3161"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node"
@@ -78,7 +79,7 @@ func row(cells ...string) string {
 func TestErrorTables(t *testing.T) {
 	var exits, all strings.Builder
 	exits.WriteString("\n| exit | meaning |\n|---|---|\n")
-	for status, means := range exitDescriptions {
+	for status, means := range command.ExitDescriptions {
 		exits.WriteString(row(fmt.Sprint(status), means))
 	}
 	holdTable(t, "reference/errors.md", "exit statuses", exits.String()+"\n")
@@ -164,7 +165,7 @@ func fieldRows(b *strings.Builder, of reflect.Type, format, in string) {
 }
 
 func TestSettingTables(t *testing.T) {
-	usage := map[string]string{"MILEPOST_PASSPHRASE_FILE": passphraseDescription}
+	usage := map[string]string{"MILEPOST_PASSPHRASE_FILE": command.PassphraseDescription}
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
 		for _, f := range c.Flags {
 			if d, ok := f.(cli.DocGenerationFlag); ok {
@@ -176,12 +177,12 @@ func TestSettingTables(t *testing.T) {
 	})
 	var b strings.Builder
 	b.WriteString("\n| environment | flag | meaning | default |\n|---|---|---|---|\n")
-	for _, s := range settings {
+	for _, s := range command.Settings {
 		flag := ""
-		if s.flag != "" {
-			flag = "`--" + s.flag + "`"
+		if s.Flag != "" {
+			flag = "`--" + s.Flag + "`"
 		}
-		b.WriteString(row("`"+s.env+"`", flag, usage[s.env], s.fallback))
+		b.WriteString(row("`"+s.Env+"`", flag, usage[s.Env], s.Fallback))
 	}
 	holdTable(t, "reference/configuration.md", "settings", b.String()+"\n")
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/milepost-log/milepost/cmd/milepost/internal/reference"
 )
 
 // levels lists the diagnostic log levels in the order used by docs/reference/log-messages.md.
@@ -67,17 +69,17 @@ func TestLogTables(t *testing.T) {
 		for _, message := range slices.SortedFunc(maps.Keys(lines), func(x, y string) int { return strings.Compare(strings.ToLower(x), strings.ToLower(y)) }) {
 			if keys, ok := strings.CutPrefix(lines[message], l.level); ok {
 				b.WriteString("* *" + message + "*" + keys)
-				if m, ok := findLogMessage(message); ok {
-					b.WriteString(": " + m.advice)
+				if m, ok := reference.FindLogMessage(message); ok {
+					b.WriteString(": " + m.Advice)
 				}
 				b.WriteString("\n")
 			}
 		}
 	}
 	holdTable(t, "reference/log-messages.md", "lines", b.String()+"\n")
-	for _, m := range logMessages {
-		if lines[m.text] == "" {
-			t.Errorf("logMessages has %q, which no node logs", m.text)
+	for _, m := range reference.LogMessages {
+		if lines[m.Text] == "" {
+			t.Errorf("logMessages has %q, which no node logs", m.Text)
 		}
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record"
@@ -172,7 +173,7 @@ func TestFleetStory(t *testing.T) {
 		return out.String()
 	}
 	began := time.Now()
-	said := cli(exitDone, "record", "import", at("orders.csv"), "--as", "dealer.example/lyon", "--vehicles", at("cars.txt"), "--zone", "UTC", "--map",
+	said := cli(command.ExitDone, "record", "import", at("orders.csv"), "--as", "dealer.example/lyon", "--vehicles", at("cars.txt"), "--zone", "UTC", "--map",
 		"vehicle=vehicle,event_time=out,opened_at=in,value=miles,unit=mi,order_no=order,service_type=kind,service_type.pm=maintenance,work_type=reason,pay=internal,hours=hours,cost=labour+parts+other,currency=USD")
 	if want := fmt.Sprintf("%d rows acknowledged, 0 already on the log, 0 refused\n", len(orders)); said != want {
 		t.Fatal(said)
@@ -180,19 +181,19 @@ func TestFleetStory(t *testing.T) {
 	t.Logf("%d orders, %d records in %.1f s", len(orders), 2*len(orders), time.Since(began).Seconds())
 
 	ask := []string{"fleet", "--as", "fleet.example", "--vehicles", at("cars.txt"), "--json"}
-	none := readFleet(t, cli(exitRefused, ask...))
+	none := readFleet(t, cli(command.ExitRefused, ask...))
 	if none.Refused != len(vins) || none.Total.Lines != 0 || none.Vehicles[0].Refused != "no_access" {
 		t.Errorf("without grants: %d refused, %+v", none.Refused, none.Total)
 	}
 	grantFleet(t, ctx, c, slices.Sorted(maps.Values(vins)))
-	if r := readFleet(t, cli(exitDone, ask...)); r.Total.Lines != len(orders) || r.Total.Unopened != len(orders) || len(r.Total.Cost) != 0 {
+	if r := readFleet(t, cli(command.ExitDone, ask...)); r.Total.Lines != len(orders) || r.Total.Unopened != len(orders) || len(r.Total.Cost) != 0 {
 		t.Errorf("without openings: %+v", r.Total)
 	}
 	checkAPI(t, ctx, c, vins, len(orders))
-	if r := readFleet(t, cli(exitDone, "fleet", "--as", "fleet.example", "--json")); r.Total.Lines != len(orders) || len(r.Vehicles) != len(vins) {
+	if r := readFleet(t, cli(command.ExitDone, "fleet", "--as", "fleet.example", "--json")); r.Total.Lines != len(orders) || len(r.Vehicles) != len(vins) {
 		t.Errorf("report on all granted vehicles: %d vehicles, %+v", len(r.Vehicles), r.Total)
 	}
-	r := readFleet(t, cli(exitDone, append(ask, "--openings", at("orders.csv.openings"), "--csv", at("tables"), "--xlsx", at("fleet.xlsx"))...))
+	r := readFleet(t, cli(command.ExitDone, append(ask, "--openings", at("orders.csv.openings"), "--csv", at("tables"), "--xlsx", at("fleet.xlsx"))...))
 
 	byVehicle := sumsOf(t, orders, func(o workOrder) string { return o.vehicle })
 	all := sumsOf(t, orders, func(workOrder) string { return "" })[""]
@@ -228,17 +229,17 @@ func TestFleetStory(t *testing.T) {
 	// Restrict the period, and compare the figures across output formats.
 	in2015 := slices.Clone(orders)
 	in2015 = slices.DeleteFunc(in2015, func(o workOrder) bool { return completed(t, o).Year() != 2015 })
-	year := readFleet(t, cli(exitDone, append(ask, "--openings", at("orders.csv.openings"), "--from", "2015-01-01", "--to", "2015-12-31")...))
+	year := readFleet(t, cli(command.ExitDone, append(ask, "--openings", at("orders.csv.openings"), "--from", "2015-01-01", "--to", "2015-12-31")...))
 	checkWork(t, "2015", &year.Total, sumsOf(t, in2015, func(workOrder) string { return "" })[""])
 	checkExports(t, at("tables"), at("fleet.xlsx"), r, all.cents)
-	shown := cli(exitDone, "fleet", "--as", "fleet.example", "--vehicles", at("cars.txt"), "--openings", at("orders.csv.openings"))
+	shown := cli(command.ExitDone, "fleet", "--as", "fleet.example", "--vehicles", at("cars.txt"), "--openings", at("orders.csv.openings"))
 	for _, want := range []string{fmt.Sprintf("%d vehicles", len(vins)), fmt.Sprintf("cost: %d.%02d USD", all.cents/100, all.cents%100), "work types", "normal_wear_target"} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("%q is not in\n%s", want, shown)
 		}
 	}
 	t.Log("\n" + shown)
-	counts := cli(exitDone, "fleet", "--as", "fleet.example", "--counts")
+	counts := cli(command.ExitDone, "fleet", "--as", "fleet.example", "--counts")
 	if !strings.Contains(counts, "repaired") || strings.Contains(counts, "VF1") {
 		t.Errorf("counts: %s", counts)
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/urfave/cli/v2"
+
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 )
 
 // Repeatable flags preserve commas in free text, and split values that cannot contain commas.
@@ -27,14 +29,14 @@ func TestCommasInFlags(t *testing.T) {
 		given, want   []string
 	}{
 		{"record new", "personal", texts, []string{"address=12 High Street, flat=7"}, []string{"address=12 High Street, flat=7"}},
-		{"record new", "ref", listedWords, []string{"aa,bb", "cc"}, []string{"aa", "bb", "cc"}},
-		{"record new", "subject", listedWords, []string{"workshop/" + vin + ", vehicle/" + vin}, []string{"workshop/" + vin, "vehicle/" + vin}},
-		{"record new", "attach", listedFiles, []string{"invoice=scan, page 1.pdf"}, []string{"invoice=scan, page 1.pdf"}},
-		{"record new", "attach", listedFiles, []string{"invoice=a.pdf,photo=b.jpg"}, []string{"invoice=a.pdf", "photo=b.jpg"}},
-		{"report", "attachment", listedFiles, []string{"scan, page 1.pdf", "a.pdf,b.pdf"}, []string{"scan, page 1.pdf", "a.pdf", "b.pdf"}},
-		{"record import", "vehicle", listedVehicles, []string{"Bus 3, yard=" + vin + ",van=" + other}, []string{"Bus 3, yard=" + vin, "van=" + other}},
-		{"record import", "vehicle", listedVehicles, []string{vin + "," + other}, []string{vin, other}},
-		{"record import", "vehicle", listedVehicles, []string{"a=typo,b=" + vin}, []string{"a=typo", "b=" + vin}},
+		{"record new", "ref", command.ListedWords, []string{"aa,bb", "cc"}, []string{"aa", "bb", "cc"}},
+		{"record new", "subject", command.ListedWords, []string{"workshop/" + vin + ", vehicle/" + vin}, []string{"workshop/" + vin, "vehicle/" + vin}},
+		{"record new", "attach", command.ListedFiles, []string{"invoice=scan, page 1.pdf"}, []string{"invoice=scan, page 1.pdf"}},
+		{"record new", "attach", command.ListedFiles, []string{"invoice=a.pdf,photo=b.jpg"}, []string{"invoice=a.pdf", "photo=b.jpg"}},
+		{"report", "attachment", command.ListedFiles, []string{"scan, page 1.pdf", "a.pdf,b.pdf"}, []string{"scan, page 1.pdf", "a.pdf", "b.pdf"}},
+		{"record import", "vehicle", command.ListedVehicles, []string{"Bus 3, yard=" + vin + ",van=" + other}, []string{"Bus 3, yard=" + vin, "van=" + other}},
+		{"record import", "vehicle", command.ListedVehicles, []string{vin + "," + other}, []string{vin, other}},
+		{"record import", "vehicle", command.ListedVehicles, []string{"a=typo,b=" + vin}, []string{"a=typo", "b=" + vin}},
 	} {
 		var got []string
 		app := newApp(nil, io.Discard, io.Discard)

@@ -1,5 +1,6 @@
 // Command milepost runs a node, signs and submits records, creates proof files, verifies them offline and audits
-// a ledger. It is a thin command-line layer over the other packages in this module.
+// a ledger. It is a thin command-line layer over the other packages in this module. Each group of commands has a
+// package under internal.
 package main
 
 import (
@@ -17,21 +18,21 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/apps"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/clusters"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/histories"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/members"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/nodes"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/records"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/reference"
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Exit statuses shared by all commands. See exitDescriptions.
-const (
-	exitDone    = 0
-	exitRefused = 1
-	exitFailed  = 2
-	exitThin    = 3
-)
-
 func main() {
-	if err := adoptService(os.Args[1:]); err != nil {
+	if err := command.AdoptService(os.Args[1:]); err != nil {
 		fmt.Fprintf(os.Stderr, "milepost: %s\n", err)
-		os.Exit(exitFailed)
+		os.Exit(command.ExitFailed)
 	}
 	os.Exit(run(os.Args, os.Stdin, os.Stdout, os.Stderr))
 }
@@ -41,11 +42,11 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	defer stop()
 	// Restore default signal handling after the first signal, so that a second signal kills the process.
 	context.AfterFunc(ctx, stop)
-	output := &stdout{Writer: out}
+	output := &command.Output{Writer: out}
 	app := newApp(in, output, errs)
-	if args[len(args)-1] == completing {
-		complete(app, args[1:len(args)-1], out)
-		return exitDone
+	if args[len(args)-1] == reference.Completing {
+		reference.Complete(app, args[1:len(args)-1], out)
+		return command.ExitDone
 	}
 	if len(args) > 1 && args[1] == "help" { // treat "help COMMAND" as "COMMAND --help"
 		args = append(append(args[:1:1], args[2:]...), "--help")
@@ -54,11 +55,11 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	if err == nil {
 		err = app.RunContext(ctx, args)
 	}
-	if output.err != nil && (err == nil || errors.Is(err, output.err)) {
-		err = fault.New("file", "standard output", "write failed").Because(files.Bare(output.err))
+	if output.Err != nil && (err == nil || errors.Is(err, output.Err)) {
+		err = fault.New("file", "standard output", "write failed").Because(files.Bare(output.Err))
 	}
 	if err == nil {
-		return exitDone
+		return command.ExitDone
 	}
 	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
 		err = fault.New("interrupted", "", "stopped: "+context.Cause(ctx).Error()).
@@ -66,55 +67,41 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	}
 	var e *fault.Error
 	switch {
-	case errors.Is(err, errShown):
+	case errors.Is(err, command.ErrShown):
 	case errors.As(err, &e):
 		fmt.Fprintf(errs, "milepost: %s [%s]\n", err, fault.Code(err))
 	default:
 		fmt.Fprintf(errs, "milepost: %s\n", err)
 	}
-	if h := serviceAdvice(err); h != "" && !errors.Is(err, errShown) {
+	if h := command.ServiceAdvice(err); h != "" && !errors.Is(err, command.ErrShown) {
 		fmt.Fprintf(errs, "  hint: %s\n", h)
 	}
 	if fault.Refused(err) {
-		return exitRefused
+		return command.ExitRefused
 	}
 	if code := fault.Code(err); code == "no_reserve" || code == "monitor_degraded" {
-		return exitThin
+		return command.ExitThin
 	}
-	return exitFailed
+	return command.ExitFailed
 }
-
-// stdout remembers the first write error, so that commands need not check every write.
-type stdout struct {
-	io.Writer
-	err error
-}
-
-func (o *stdout) Write(p []byte) (int, error) {
-	if o.err != nil {
-		return 0, o.err
-	}
-	n, err := o.Writer.Write(p)
-	o.err = err
-	return n, err
-}
-
-// errShown marks an error that the command has already printed.
-var errShown = errors.New("shown")
 
 // commands returns the top-level commands, grouped by task. The help lists the groups alphabetically.
 func commands() []*cli.Command {
 	return slices.Concat(
-		category("Applications", demoCommand(), deskCommand(), webCommand()),
+		category("Applications", apps.DemoCommand(), apps.DeskCommand(), apps.WebCommand()),
 		category("Checking and sharing histories",
-			historyCommand(), proveCommand(), verifyCommand(), reportCommand(), fleetCommand(), accessCommand(),
-			backtestCommand()),
+			histories.HistoryCommand(), histories.ProveCommand(), histories.VerifyCommand(), histories.ReportCommand(),
+			histories.FleetCommand(), records.AccessCommand(), histories.BacktestCommand()),
 		category("Entering records",
-			recordCommand(), outboxCommand(), caseCommand(), attachCommand(), documentCommand(), personalCommand()),
-		category("Managing members and keys", memberCommand(), keyCommand(), policyCommand(), outsideCommand()),
+			records.RecordCommand(), records.OutboxCommand(), records.CaseCommand(), records.AttachCommand(),
+			records.DocumentCommand(), records.PersonalCommand()),
+		category("Managing members and keys",
+			members.MemberCommand(), members.KeyCommand(), members.PolicyCommand(), members.OutsideCommand()),
 		category("Operating a cluster",
-			clusterCommand(), nodeCommand(), doctorCommand(), monitorCommand(), auditCommand(), benchCommand()),
-		category("Reference and settings", explainCommand(), configCommand(), completionCommand(), manCommand()),
+			clusters.ClusterCommand(), nodes.NodeCommand(), nodes.DoctorCommand(), clusters.MonitorCommand(),
+			nodes.AuditCommand(), nodes.BenchCommand()),
+		category("Reference and settings",
+			reference.ExplainCommand(), reference.ConfigCommand(), reference.CompletionCommand(), reference.ManCommand()),
 	)
 }
 
@@ -129,7 +116,7 @@ func newApp(in io.Reader, out, errs io.Writer) *cli.App {
 	app := &cli.App{
 		Name: "milepost", Usage: "a permissioned, append-only audit log for vehicle histories",
 		Version: client.Build(), Reader: in, Writer: out, ErrWriter: errs, HideHelpCommand: true, Suggest: false,
-		DisableSliceFlagSeparator: true, // see lists.go
+		DisableSliceFlagSeparator: true, // see command.ListedWords
 		ExitErrHandler:            func(*cli.Context, error) {},
 		OnUsageError:              flagError,
 		Commands:                  commands(),
@@ -169,13 +156,9 @@ func eachCommand(cs []*cli.Command, fn func(*cli.Command)) {
 func flagError(_ *cli.Context, err error, _ bool) error {
 	what, ok := strings.CutSuffix(err.Error(), ": parse error")
 	if !ok {
-		return usage(what)
+		return command.UsageError(what)
 	}
 	return fault.New("usage", "", what).WithHint("write durations as 90s, 30m or 720h, and numbers with digits only")
-}
-
-func usage(what string) error {
-	return fault.New("usage", "", what).WithHint("run milepost COMMAND --help for usage")
 }
 
 // reorder moves a command's flags before its arguments. The cli library stops parsing flags at the first argument,
@@ -185,7 +168,7 @@ func reorder(app *cli.App, args []string) ([]string, error) {
 	path, rest := args[:1:1], args[1:]
 	commands, flags := app.Commands, []cli.Flag{&cli.BoolFlag{Name: "version", Aliases: []string{"v"}}}
 	for len(rest) > 0 {
-		c := findCommand(commands, rest[0])
+		c := command.FindCommand(commands, rest[0])
 		if c == nil {
 			break
 		}
@@ -213,12 +196,12 @@ func reorder(app *cli.App, args []string) ([]string, error) {
 		name, _, inline := strings.Cut(strings.TrimLeft(a, "-"), "=")
 		value, known := takes[name]
 		if !known {
-			return nil, usage(fmt.Sprintf("%s has no flag %s", strings.Join(path, " "), a))
+			return nil, command.UsageError(fmt.Sprintf("%s has no flag %s", strings.Join(path, " "), a))
 		}
 		options = append(options, a)
 		if value && !inline {
 			if i++; i == len(rest) {
-				return nil, usage(fmt.Sprintf("flag %s needs a value", a))
+				return nil, command.UsageError(fmt.Sprintf("flag %s needs a value", a))
 			}
 			options = append(options, rest[i])
 		}
@@ -228,22 +211,4 @@ func reorder(app *cli.App, args []string) ([]string, error) {
 		out = append(append(out, "--"), operands...)
 	}
 	return out, nil
-}
-
-func findCommand(cs []*cli.Command, name string) *cli.Command {
-	for _, c := range cs {
-		if c.HasName(name) {
-			return c
-		}
-	}
-	return nil
-}
-
-// operands returns the command's arguments after checking their number. A negative max means no limit.
-func operands(c *cli.Context, min, max int, what string) ([]string, error) {
-	args := c.Args().Slice()
-	if len(args) < min || max >= 0 && len(args) > max {
-		return nil, usage(fmt.Sprintf("%s takes %s", c.Command.HelpName, what))
-	}
-	return args, nil
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 )
 
 // Every setting that `config check` shows has a matching flag, and every flag with an environment variable is shown.
@@ -23,11 +25,11 @@ func TestSettingsMatchFlags(t *testing.T) {
 			}
 		}
 	})
-	for _, s := range settings {
-		if read[s.env] != s.flag {
-			t.Errorf("%s: the flag is %q, not %q", s.env, read[s.env], s.flag)
+	for _, s := range command.Settings {
+		if read[s.Env] != s.Flag {
+			t.Errorf("%s: the flag is %q, not %q", s.Env, read[s.Env], s.Flag)
 		}
-		delete(read, s.env)
+		delete(read, s.Env)
 	}
 	for env, flag := range read {
 		t.Errorf("config check does not know %s (--%s)", env, flag)
@@ -37,7 +39,7 @@ func TestSettingsMatchFlags(t *testing.T) {
 func output(t *testing.T, args ...string) string {
 	t.Helper()
 	var out, errs bytes.Buffer
-	if status := run(append([]string{"milepost"}, args...), strings.NewReader(""), &out, &errs); status != exitDone {
+	if status := run(append([]string{"milepost"}, args...), strings.NewReader(""), &out, &errs); status != command.ExitDone {
 		t.Fatalf("%v: status %d: %s", args, status, errs.String())
 	}
 	return out.String()
@@ -51,12 +53,13 @@ func TestManual(t *testing.T) {
 	if page != output(t, "man") {
 		t.Error("the manual page differs between two runs")
 	}
+	escape := strings.NewReplacer("-", `\-`).Replace
 	eachCommand(newApp(nil, nil, nil).Commands, func(c *cli.Command) {
-		if !c.Hidden && !strings.Contains(page, roff(c.Usage)) {
+		if !c.Hidden && !strings.Contains(page, escape(c.Usage)) {
 			t.Errorf("%s is missing", c.Name)
 		}
 		for _, f := range c.Flags {
-			if name := f.Names()[0]; len(name) > 1 && !strings.Contains(page, ".B "+roff("--"+name)) {
+			if name := f.Names()[0]; len(name) > 1 && !strings.Contains(page, ".B "+escape("--"+name)) {
 				t.Errorf("--%s of %s is missing", name, c.Name)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/forkwatch"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node/embed"
@@ -25,7 +26,7 @@ func impersonate(t *testing.T, c *nodetest.Harness, id string, checkpoint []byte
 	c.StopNode(id)
 	identity, err := c.Key("node/"+id, keyfile.UseTLS).TLS()
 	nodetest.Must(t, err)
-	listener, err := listen(address)
+	listener, err := command.Listen(address)
 	nodetest.Must(t, err)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /checkpoint", func(w http.ResponseWriter, r *http.Request) {
@@ -57,14 +58,14 @@ func TestMonitor(t *testing.T) {
 		once    = monitor + " --once"
 	)
 	exitRows(t, dir, []exits{
-		{once, exitDone, ""},
-		{"monitor --once --policy @trust.policy", exitFailed, "usage"},
-		{once + " --seed nonsense", exitFailed, "usage"},
-		{once + " --max-lag 0s", exitFailed, "usage"},
-		{once + " --metrics 127.0.0.1:0", exitFailed, "usage"},
-		{monitor + " --json", exitFailed, "usage"},
-		{"monitor evidence @founding.json --policy @trust.policy", exitRefused, "fork_evidence"},
-		{"monitor evidence @missing.json --policy @trust.policy", exitFailed, "file"},
+		{once, command.ExitDone, ""},
+		{"monitor --once --policy @trust.policy", command.ExitFailed, "usage"},
+		{once + " --seed nonsense", command.ExitFailed, "usage"},
+		{once + " --max-lag 0s", command.ExitFailed, "usage"},
+		{once + " --metrics 127.0.0.1:0", command.ExitFailed, "usage"},
+		{monitor + " --json", command.ExitFailed, "usage"},
+		{"monitor evidence @founding.json --policy @trust.policy", command.ExitRefused, "fork_evidence"},
+		{"monitor evidence @missing.json --policy @trust.policy", command.ExitFailed, "file"},
 	})
 	lyon := c.As("lyon", "")
 	seeded := []string{"monitor", "--policy", cl.PolicyPath(), "--state", filepath.Join(dir, "seeded"), "--timeout", "1m",
@@ -76,14 +77,14 @@ func TestMonitor(t *testing.T) {
 	}
 
 	stop := impersonate(t, c, "mutual", c.Checkpoint(size, [32]byte{1}, "lyon", "lyon", "turin", "mutual"))
-	exitRows(t, dir, []exits{{once, exitRefused, "fork"}})
+	exitRows(t, dir, []exits{{once, command.ExitRefused, "fork"}})
 	wantMonitorMetric(t, seeded, "milepost_monitor_fork 1")
 	stop()
 	evidence := filepath.Join(dir, "fork.json")
 	nodetest.Must(t, os.Rename(filepath.Join(dir, "state", "evidence", "fork-mutual.json"), evidence))
-	exitRows(t, dir, []exits{{once, exitThin, "monitor_degraded"}})
+	exitRows(t, dir, []exits{{once, command.ExitThin, "monitor_degraded"}})
 	c.Stop()
-	exitRows(t, dir, []exits{{once, exitFailed, "monitor_blind"}})
+	exitRows(t, dir, []exits{{once, command.ExitFailed, "monitor_blind"}})
 	if out := output(t, "monitor", "evidence", evidence, "--policy", cl.PolicyPath()); !strings.Contains(out, "/node/") {
 		t.Errorf("the proof names no cosigner: %s", out)
 	}

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 )
 
 // nodeEmergencies lists the sections of the manual in which a script must run every block of commands.
@@ -103,7 +105,7 @@ func runPrintedBlock(ts *testscript.TestScript, neg bool, args []string) {
 	number, err := strconv.Atoi(args[2])
 	ts.Check(err)
 	block := commandBlocks(ts.Fatalf, args[0], args[1])[number-1]
-	local := strings.NewReplacer("sudo ", "", serviceDir, ".", "/var/backups/milepost", "backups",
+	local := strings.NewReplacer("sudo ", "", command.ServiceDir, ".", "/var/backups/milepost", "backups",
 		"ORIGIN", ts.Getenv("ORIGIN"), "KEYFILE", ts.Getenv("KEYFILE"))
 	for i, command := range block {
 		command = local.Replace(command)

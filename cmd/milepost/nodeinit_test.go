@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/proposal"
@@ -98,7 +99,7 @@ func TestNodeInitAsks(t *testing.T) {
 		}
 	}
 	var out, errs bytes.Buffer
-	if status := run([]string{"milepost", "node", "init", "--ask"}, strings.NewReader(in.String()), &out, &errs); status != exitDone {
+	if status := run([]string{"milepost", "node", "init", "--ask"}, strings.NewReader(in.String()), &out, &errs); status != command.ExitDone {
 		t.Fatalf("status %d:\n%s%s", status, out.String(), errs.String())
 	}
 	if n := strings.Count(errs.String(), "Invalid value"); n != wrong {
@@ -155,7 +156,7 @@ func TestNodeInitInterrupted(t *testing.T) {
 	t.Parallel()
 	var out, errs bytes.Buffer
 	to := filepath.Join(t.TempDir(), "own")
-	if status := run([]string{"milepost", "node", "init", "--ask", "--to", to}, strings.NewReader("nowhere\n"), &out, &errs); status != exitFailed || !strings.Contains(errs.String(), "the input ended") {
+	if status := run([]string{"milepost", "node", "init", "--ask", "--to", to}, strings.NewReader("nowhere\n"), &out, &errs); status != command.ExitFailed || !strings.Contains(errs.String(), "the input ended") {
 		t.Errorf("status %d: %s", status, errs.String())
 	}
 	if _, err := os.Stat(to); err == nil {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 )
@@ -200,7 +201,7 @@ func TestUnitAndImage(t *testing.T) {
 	}
 	for _, text := range []string{unit, readFile(t, "../../packaging/node.env"), readFile(t, "../../packaging/Dockerfile")} {
 		for _, name := range regexp.MustCompile(`MILEPOST_[A-Z_]+`).FindAllString(text, -1) {
-			if !slices.ContainsFunc(settings, func(s struct{ env, flag, fallback string }) bool { return s.env == name }) {
+			if !slices.ContainsFunc(command.Settings, func(s command.Setting) bool { return s.Env == name }) {
 				t.Errorf("%s is not a known setting", name)
 			}
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
@@ -44,7 +45,7 @@ func TestMain(m *testing.M) {
 			if err != nil {
 				panic(err)
 			}
-			clock = func() time.Time { return time.Now().Add(d) }
+			command.Now = func() time.Time { return time.Now().Add(d) }
 		}
 		main()
 	}})

@@ -1,8 +1,0 @@
-//go:build !linux
-
-package main
-
-import "errors"
-
-// become is unsupported here, because system packages exist only for Linux.
-func become(uid, gid int) error { return errors.ErrUnsupported }
