@@ -51,11 +51,22 @@ func (n *Node) checkChanges(ctx context.Context, records []*record.Record) error
 		}
 		newest, _, _ := n.heads.State()
 		policies, _ := n.registry.RequiredPolicies(newest)
-		if err := quorum.CheckChange(ctx, r, policies, n.peers.Clients()); err != nil {
+		if err := quorum.CheckChange(ctx, r, policies, n.peers.Clients(), n.connectorFor(r)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// connectorFor returns a function that connects to the node that a record adds. It returns nil unless the governors
+// have validly signed the record, so that no caller can direct this node to an address of its own choice.
+func (n *Node) connectorFor(r *record.Record) (connect quorum.Connect) {
+	n.state.WithAuthority(func(a *verify.Authority) {
+		if a.Check(r, verify.Place{Index: verify.MaxIndex, Time: n.now().UnixMilli()}, n.state.Sigs.Verify) == nil {
+			connect = n.peers.Connect
+		}
+	})
+	return connect
 }
 
 // inTree reports whether the newest tree, which may not be published yet, contains a record.

@@ -138,7 +138,8 @@ func (w *Watch) checkAddition(ctx context.Context) error {
 	if err != nil || w.maybeSent {
 		return nil // the node reports an invalid record
 	}
-	awaited, err := quorum.CheckAddition(ctx, change, w.Client)
+	err = quorum.CheckAddition(ctx, change, w.Client)
+	awaited := quorum.AwaitsNewNode(err)
 	if fault.Code(err) == "few_cosigners" {
 		err = fault.Refuse(err)
 	}
@@ -155,23 +156,10 @@ func (w *Watch) checkChange(ctx context.Context) error {
 	if err != nil {
 		return nil
 	}
-	text, err := w.Client.Get(ctx, "/v1/policy")
-	if err != nil {
-		return nil
+	if err := quorum.CheckChangeVia(ctx, change, w.Client); fault.Code(err) == "few_cosigners" {
+		return err
 	}
-	current, err := verify.ParsePolicy(text)
-	if err != nil {
-		return nil
-	}
-	nodes, err := health.NodesNow(ctx, w.Client)
-	if err != nil {
-		return nil
-	}
-	clients := map[string]*client.Client{}
-	for _, n := range nodes {
-		clients[n.ID] = w.Client.To(n.Address, n.TLS)
-	}
-	return quorum.CheckChange(ctx, change, []*verify.Policy{current}, clients)
+	return nil
 }
 
 // isTemporary reports whether err is worth retrying.
@@ -346,6 +334,5 @@ func (w *Watch) leaving(ctx context.Context) (done bool, err error) {
 // CheckAddition returns an error with code few_cosigners if submitting a node.added record through the given node would
 // stop the log, because too few of the nodes in its policy respond. Other records pass.
 func CheckAddition(ctx context.Context, r *record.Record, node *client.Client) error {
-	_, err := quorum.CheckAddition(ctx, r, node)
-	return err
+	return quorum.CheckAddition(ctx, r, node)
 }

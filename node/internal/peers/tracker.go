@@ -106,7 +106,7 @@ func (t *Tracker) Links() []*Link {
 				l.end()
 			}
 			var ctx context.Context
-			l = newLink(id, client.NewClient(v.Address, v.TLS.VKey, t.cfg.Keys.Identity(), t.cfg.Dial).Or(p.configured))
+			l = newLink(id, t.Connect(v.Address, v.TLS.VKey).Or(p.configured))
 			l.pin = v.TLS.VKey
 			ctx, l.end = context.WithCancel(t.cfg.Life.Context())
 			p.link = l
@@ -116,6 +116,11 @@ func (t *Tracker) Links() []*Link {
 	}
 	sort.Slice(out, func(i, j int) bool { return out[i].ID < out[j].ID })
 	return out
+}
+
+// Connect returns a new client, with this node's identity, for the node that has the given address and TLS key.
+func (t *Tracker) Connect(address, pin string) *client.Client {
+	return client.NewClient(address, pin, t.cfg.Keys.Identity(), t.cfg.Dial)
 }
 
 // Clients returns the client of each registered peer by ID.

@@ -3,6 +3,7 @@ package quorum
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,81 +16,91 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// statusTimeout is the time allowed for a node to show that it is running.
-const statusTimeout = 3 * time.Second
+const (
+	nodeAdded     = "node.added/1"
+	statusTimeout = 3 * time.Second // time allowed for a node to show that it is running
+)
+
+// Connect returns a client for the node that has the given address and TLS key.
+type Connect func(address, pin string) *client.Client
 
 // CheckChange returns an error with code few_cosigners if a record changes the policy and too few nodes are running to
 // cosign it. The first checkpoint after a change must satisfy both the current policies and the new one, so such a
 // record would block every later record without being able to take effect.
 //
-// nodes holds a client for each node to ask, by ID. All other nodes are assumed to run. So is a node that the record
-// adds or changes, because it may be started afterwards; see CheckAddition.
-func CheckChange(ctx context.Context, r *record.Record, current []*verify.Policy, nodes map[string]*client.Client) error {
+// nodes holds a client for each registered node to ask, by ID. The other registered nodes are assumed to run, and so is
+// a node that the record changes, because it may be moving. If the new policy needs a node that the record adds, that
+// node must respond at its address with its TLS key, unless connect is nil.
+func CheckChange(ctx context.Context, r *record.Record, current []*verify.Policy, nodes map[string]*client.Client,
+	connect Connect) error {
 	if !strings.HasPrefix(r.Type, "node.") {
 		return nil
 	}
+	id := r.Body.Get("id").Str
 	next, err := verify.ParsePolicy([]byte(verify.PolicyText(r)))
-	if err != nil || next.Text() == current[len(current)-1].Text() {
-		return nil // the policy is unchanged, or the state machine rejects the record
+	if err != nil || next.Text() == current[len(current)-1].Text() || r.Type == nodeAdded && nodes[id] != nil {
+		return nil // the policy is unchanged, the change is on the log, or the state machine rejects the record
 	}
 	away := unavailable(ctx, nodes)
 	if r.Type != "node.removed/1" {
-		away = slices.DeleteFunc(away, func(id string) bool { return id == r.Body.Get("id").Str })
+		away = slices.DeleteFunc(away, func(other string) bool { return other == id })
 	}
-	return checkCosigners(r, current, next, away)
+	if err := checkCosigners(r, current, next, away); err != nil {
+		return err
+	}
+	if r.Type != nodeAdded || connect == nil || checkCosigners(r, nil, next, append(away, id)) == nil {
+		return nil
+	}
+	added := connect(r.Body.Get("address").Str, r.Body.Get("tls_key").Str)
+	defer added.Close()
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	if _, err := added.Get(ctx, "/healthz"); err != nil {
+		message := fmt.Sprintf("the change was not recorded: the new policy needs %d of %d nodes to cosign it, "+
+			"so %s must be running first", next.Quorum(), next.Of(), id)
+		return notStarted{fault.New("few_cosigners", "", message).Because(err).
+			WithHint("start it with `milepost node run --node " + id + "`, then repeat this command")}
+	}
+	return nil
 }
 
-// CheckAddition is like CheckChange for a client that is about to submit a node.added record through the given node. It
-// does not assume that the new node runs: if the new policy needs its cosignature, it must respond at its address with
-// its TLS key. The result awaited reports that starting the new node would resolve the error.
-//
-// Other records, and the addition of a node that is already registered, pass.
-func CheckAddition(ctx context.Context, r *record.Record, node *client.Client) (awaited bool, err error) {
-	if r.Type != "node.added/1" {
-		return false, nil
-	}
-	next, err := verify.ParsePolicy([]byte(verify.PolicyText(r)))
+// notStarted marks a refusal that starting the added node would resolve.
+type notStarted struct{ error }
+
+func (e notStarted) Unwrap() error { return e.error }
+
+// AwaitsNewNode reports whether starting the added node would resolve an error of this package.
+func AwaitsNewNode(err error) bool { return errors.As(err, new(notStarted)) }
+
+// CheckChangeVia runs CheckChange in a client, on the local state of the given node. It therefore needs no leader.
+func CheckChangeVia(ctx context.Context, r *record.Record, node *client.Client) error {
+	data, err := node.Get(ctx, "/v1/governance")
 	if err != nil {
-		return false, nil // the policy is unchanged, or the state machine rejects the record
-	}
-	data, err := node.Get(ctx, "/v1/governance") // the node's local state, which needs no leader
-	if err != nil {
-		return false, err
+		return err
 	}
 	var g client.GovernanceAnswer
 	if err := json.Unmarshal(data, &g); err != nil {
-		return false, fault.New("unexpected", node.Address, "cannot parse the node's response").Because(err)
+		return fault.New("unexpected", node.Address, "cannot parse the node's response").Because(err)
 	}
 	current, err := verify.ParsePolicy([]byte(g.Policy))
 	if err != nil {
-		return false, err
+		return err
 	}
-	id, address := r.Body.Get("id").Str, r.Body.Get("address").Str
 	nodes := map[string]*client.Client{}
 	for _, n := range g.Nodes {
 		nodes[n.ID] = node.To(n.Address, n.TLS)
 		defer nodes[n.ID].Close()
 	}
-	if nodes[id] != nil {
-		return false, nil
+	return CheckChange(ctx, r, []*verify.Policy{current}, nodes, node.To)
+}
+
+// CheckAddition runs CheckChangeVia if a record adds a node. A client calls it before submitting the record, so that it
+// can wait for the new node, and because a leader of a previous version does not make the check.
+func CheckAddition(ctx context.Context, r *record.Record, node *client.Client) error {
+	if r.Type != nodeAdded {
+		return nil
 	}
-	away := unavailable(ctx, nodes)
-	if err := checkCosigners(r, []*verify.Policy{current}, next, away); err != nil {
-		return false, err
-	}
-	if checkCosigners(r, nil, next, append(away, id)) == nil {
-		return false, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	added := node.To(address, r.Body.Get("tls_key").Str)
-	defer added.Close()
-	if _, err := added.Get(ctx, "/healthz"); err != nil {
-		return true, fault.New("few_cosigners", "", fmt.Sprintf("the change was not recorded: the new policy needs %d of %d "+
-			"nodes to cosign it, so %s must be running first", next.Quorum(), next.Of(), id)).Because(err).
-			WithHint("start it with `milepost node run --node " + id + "`, then repeat this command")
-	}
-	return false, nil
+	return CheckChangeVia(ctx, r, node)
 }
 
 // checkCosigners fails unless every policy can be satisfied without the nodes in away.
@@ -126,7 +137,7 @@ func unavailable(ctx context.Context, nodes map[string]*client.Client) (ids []st
 			if fault.Code(err) == "forbidden" {
 				return // the node is running, but has not replicated the caller's key yet
 			}
-			if err != nil || slices.ContainsFunc(status.NotReady, preventsCosigning) {
+			if err != nil || !CanCosign(status) {
 				mu.Lock()
 				defer mu.Unlock()
 				ids = append(ids, id)
@@ -138,6 +149,9 @@ func unavailable(ctx context.Context, nodes map[string]*client.Client) (ids []st
 	return ids
 }
 
-func preventsCosigning(reason client.ErrorBody) bool {
-	return reason.Code == "set_back" || reason.Code == "damaged"
+// CanCosign reports whether a responding node's data allows it to cosign.
+func CanCosign(status *client.Status) bool {
+	return !slices.ContainsFunc(status.NotReady, func(reason client.ErrorBody) bool {
+		return reason.Code == "set_back" || reason.Code == "damaged"
+	})
 }
