@@ -15,6 +15,7 @@ const (
 	LeastPercent   = 10      // percent of a disk that should be free
 	LeastFree      = 1 << 30 // bytes that must be free
 	clockLimit     = 120.0   // offset at which a leader stops proposing, in seconds
+	slowClockLimit = 600.0   // seconds by which a clock may be behind before its node rejects new entries
 )
 
 // find collects the findings: cluster-wide problems first, then problems with individual nodes.
@@ -51,14 +52,14 @@ func (o *Overview) findAll(addFinding func(node, code, hint, format string, args
 		}
 		addFinding("", "no_leader", hint, "there is no leader: nothing can be recorded")
 	}
-	if need := o.Voters/2 + 1; o.Whole && o.VotersUp < need {
+	if need := o.Voters/2 + 1; o.VotersUp < need {
 		addFinding("", "no_majority", "start voters until a majority is up",
 			"%d of %d voters are up, and %d are needed to record anything", o.VotersUp, o.Voters, need)
 	}
-	if o.Whole && o.degraded() {
+	if o.degraded() {
 		addFinding("", "no_reserve", "start the nodes that are down", "no further node may fail")
 	}
-	if o.Whole && o.Cosigning < o.Quorum {
+	if o.Cosigning < o.Quorum {
 		addFinding("", "no_quorum", "start the nodes that are down",
 			"%d nodes cosign, and %d are needed to acknowledge anything", o.Cosigning, o.Quorum)
 	}
@@ -142,7 +143,7 @@ func (o *Overview) findNode(v *NodeView, addFinding func(node, code, hint, forma
 		addFinding(v.Node, e.Code, e.Hint, "%s", e.Error)
 	}
 	for _, p := range st.Peers {
-		if p.Sighting != nil && p.Error != nil && o.isUp(p.Node) {
+		if cannotReach(p) && o.isUp(p.Node) {
 			addFinding(v.Node, p.Error.Code, "check the network connection between the two nodes",
 				"cannot reach %s, which is up: %s", p.Node, p.Error.Error)
 		}

@@ -186,6 +186,17 @@ func TestStatusCheck(t *testing.T) {
 			down(v["turin"], "unreachable", "x")
 			down(v["leeds"], "unreachable", "x")
 		}, "no_majority", true},
+		"a full disk at the leader": {func(v map[string]*NodeView) {
+			v["lyon"].Status.NotReady = []client.ErrorBody{{Code: "disk_full"}}
+		}, "disk_full", true},
+		"idle, with stale data and a slow clock": {func(v map[string]*NodeView) {
+			v["turin"].Status.NotReady = []client.ErrorBody{{Code: "set_back"}}
+			v["mutual"].Clock = -700
+		}, "no_quorum", true},
+		"idle, and cut off from the leader": {func(v map[string]*NodeView) {
+			v["mutual"].Status.Leader = ""
+			v["lyon"].Status.Peers[2].Sighting = &client.Sighting{Error: &client.ErrorBody{Code: "unreachable"}}
+		}, "no_reserve", false},
 		"no disk space": {func(v map[string]*NodeView) {
 			for _, v := range v {
 				v.Status.NotReady = []client.ErrorBody{{Code: "disk_full"}}
@@ -279,5 +290,34 @@ func TestRejoiningNodeIsNoReserve(t *testing.T) {
 	}), then)
 	if o.Voters != 3 || o.VotersUp != 2 || o.Cosigning != 3 || fault.Code(o.Check()) != "no_reserve" {
 		t.Errorf("%d of %d voters are up and %d nodes cosign: %v", o.VotersUp, o.Voters, o.Cosigning, o.Check())
+	}
+}
+
+// The overview of one node reports whether the whole log can accept records, even if the log is idle.
+func TestOneNodeShowsTheStateOfTheLog(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		quorum int
+		change func(*NodeView)
+		want   string
+	}{
+		"well":                         {4, func(*NodeView) {}, ""},
+		"another node's minor problem": {4, func(v *NodeView) { v.Clock = 3 }, ""},
+		"a spare node is down":         {3, func(v *NodeView) { down(v, "unreachable", "x") }, ":no_reserve"},
+		"a necessary node is down":     {4, func(v *NodeView) { down(v, "unreachable", "x") }, ":no_quorum mutual:unreachable"},
+	} {
+		o := newOverview(views(func(v map[string]*NodeView) {
+			v["lyon"].Status.Quorum = c.quorum
+			c.change(v["mutual"])
+		}), then)
+		o.narrow("turin")
+		var got []string
+		for _, f := range o.Findings {
+			got = append(got, f.Node+":"+f.Code)
+		}
+		allClear := strings.Contains(o.Screen(0), "All is well")
+		if strings.Join(got, " ") != c.want || allClear != (c.want == "") || len(o.Nodes) != 1 || o.Whole {
+			t.Errorf("%s: findings %q, want %q:\n%s", name, got, c.want, o.Screen(0))
+		}
 	}
 }

@@ -18,19 +18,14 @@ import (
 // Timeout limits a status request to one node.
 const Timeout = 3 * time.Second
 
-// Ask queries the nodes and combines their responses. If the argument "only" holds a node ID, just that node is
-// queried. Node failures are reported in the overview. Ask returns an error only if the caller was not authorised.
+// Ask queries the nodes and combines their responses. If the argument "only" holds a node ID, the overview lists just
+// that node, but still assesses the whole cluster. Node failures are reported in the overview. Ask returns an error
+// only if the caller was not authorised.
 func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (*Overview, error) {
-	var views []NodeView
-	for _, n := range nodes {
-		if only == "" || n.ID == only {
-			views = append(views, NodeView{Node: n.ID, State: n.State})
-		}
-	}
-	errs := make([]error, len(views))
+	views, errs := make([]NodeView, len(nodes)), make([]error, len(nodes))
 	var wg sync.WaitGroup
-	for i := range views {
-		n := nodes[slices.IndexFunc(nodes, func(n Node) bool { return n.ID == views[i].Node })]
+	for i, n := range nodes {
+		views[i] = NodeView{Node: n.ID, State: n.State}
 		if n.Client == nil {
 			errs[i] = n.Why
 			continue
@@ -39,15 +34,31 @@ func Ask(ctx context.Context, nodes []Node, only string, now func() time.Time) (
 	}
 	wg.Wait()
 	for i, err := range errs {
-		switch fault.Code(err) {
-		case "forbidden", "unauthenticated":
+		code := fault.Code(err)
+		if (code == "forbidden" || code == "unauthenticated") && (only == "" || only == views[i].Node) {
 			return nil, err // the caller's credentials are at fault
 		}
 		if err != nil && views[i].State == "unreachable" {
-			views[i].Error = &client.ErrorBody{Code: fault.Code(err), Error: Shortly(err), Hint: fault.Hint(err)}
+			views[i].Error = &client.ErrorBody{Code: code, Error: Shortly(err), Hint: fault.Hint(err)}
 		}
 	}
-	return newOverview(views, now()), nil
+	o := newOverview(views, now())
+	if only != "" {
+		o.narrow(only)
+	}
+	return o, nil
+}
+
+// narrow removes the other nodes from an overview. Their findings remain if records cannot be written, because they
+// give the reason.
+func (o *Overview) narrow(id string) {
+	if o.writeError() == nil {
+		o.Findings = slices.DeleteFunc(o.Findings, func(f Finding) bool { return f.Node != "" && f.Node != id })
+	}
+	all := o.Nodes
+	o.Nodes = slices.DeleteFunc(slices.Clone(all), func(v NodeView) bool { return v.Node != id })
+	o.unlisted = slices.DeleteFunc(all, func(v NodeView) bool { return v.Node == id })
+	o.Whole = o.Whole && len(o.unlisted) == 0
 }
 
 // Shortly returns the cause of a connection error without the address and operation.

@@ -23,8 +23,8 @@ type Overview struct {
 	Tolerates   int        `json:"tolerates"` // number of dishonest nodes tolerated
 	Voters      int        `json:"voters"`
 	VotersUp    int        `json:"voters_up"`
-	Cosigning   int        `json:"cosigning"` // running nodes that signed the last cosigning request
-	Whole       bool       `json:"whole"`     // whether all nodes were queried
+	Cosigning   int        `json:"cosigning"` // running nodes that are expected to sign the next checkpoint
+	Whole       bool       `json:"whole"`     // whether Nodes lists all nodes
 	MayFail     int        `json:"may_fail"`  // further failures tolerated; negative if the log has stopped
 	Level       int64      `json:"feature_level"`
 	Nodes       []NodeView `json:"nodes"`
@@ -32,6 +32,8 @@ type Overview struct {
 
 	// UpgradeSteps describes the steps that remain to enable every feature of the caller's version. Ask leaves it empty.
 	UpgradeSteps []string `json:"upgrade_steps,omitempty"`
+
+	unlisted []NodeView // nodes that were queried but are omitted from Nodes
 }
 
 // NodeView is one node in an overview.
@@ -147,7 +149,7 @@ func newOverview(views []NodeView, now time.Time) *Overview {
 		v.Lag = o.Published - min(o.Published, v.Status.TreeSize)
 		v.Clock = float64(int64((v.Clock-median)*1000)) / 1000
 	}
-	o.count()
+	o.count(newest.Peers)
 	o.find()
 	return o
 }

@@ -2,8 +2,11 @@ package health
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 )
 
 // This file computes a cluster's remaining fault tolerance.
@@ -12,15 +15,52 @@ func (o *Overview) strength() Strength {
 	return Strength{Voters: o.Voters, VotersUp: o.VotersUp, Cosigners: o.Cosigners, Cosigning: o.Cosigning, Quorum: o.Quorum}
 }
 
-// count computes the overview's derived totals.
-func (o *Overview) count() {
-	o.Whole = len(o.Nodes) >= o.Voters
+// count computes the overview's derived totals. For a node that was not queried, it relies on the given peer reports.
+func (o *Overview) count(peers []client.PeerStatus) {
 	for i := range o.Nodes {
-		if v := &o.Nodes[i]; v.Status != nil && runsRaft(v.Status) && v.Silent == nil {
+		if o.cosigns(&o.Nodes[i]) {
 			o.Cosigning++
 		}
 	}
+	o.Whole = true
+	for _, p := range peers {
+		if slices.ContainsFunc(o.Nodes, func(v NodeView) bool { return v.Node == p.Node }) {
+			continue
+		}
+		o.Whole = false
+		if !cannotReach(p) {
+			o.Cosigning++
+			if p.Votes {
+				o.VotersUp++
+			}
+		}
+	}
 	o.MayFail = o.strength().MayFail()
+}
+
+// cosigns reports whether a node is expected to sign the next checkpoint. The latest cosigning round is not enough to
+// decide this, because an idle log has none for up to an hour.
+func (o *Overview) cosigns(v *NodeView) bool {
+	st := v.Status
+	if st == nil || !runsRaft(st) || v.Silent != nil || !quorum.CanCosign(st) || v.Clock < -slowClockLimit {
+		return false
+	}
+	leader := o.leaderStatus()
+	cutOff := func(p client.PeerStatus) bool { return p.Node == v.Node && cannotReach(p) }
+	return st.Leader != "" || leader == nil || !slices.ContainsFunc(leader.Peers, cutOff)
+}
+
+// cannotReach reports whether a node's latest poll of a peer failed.
+func cannotReach(p client.PeerStatus) bool { return p.Sighting != nil && p.Error != nil }
+
+// leaderStatus returns the leader's status, or nil if no leader responded.
+func (o *Overview) leaderStatus() *client.Status {
+	for _, v := range slices.Concat(o.Nodes, o.unlisted) {
+		if v.Node == o.Leader {
+			return v.Status
+		}
+	}
+	return nil
 }
 
 // degraded reports whether failures have exhausted the cluster's fault tolerance.
@@ -52,9 +92,17 @@ func (o *Overview) writeError() error {
 			}
 		}
 	}
+	if leader := o.leaderStatus(); leader != nil {
+		// Every record passes through the leader, so these conditions stop the log even while followers are ready.
+		for _, e := range leader.NotReady {
+			if slices.Contains([]string{"no_leader", "no_quorum", "clock", "disk_full"}, e.Code) {
+				return fault.New(e.Code, leader.Node, e.Error).WithHint(e.Hint)
+			}
+		}
+	}
 	var why error
-	for i := range o.Nodes {
-		st := o.Nodes[i].Status
+	for _, v := range slices.Concat(o.Nodes, o.unlisted) {
+		st := v.Status
 		if st == nil {
 			continue
 		}

@@ -37,15 +37,9 @@ func (o *Overview) Screen(columns int) string {
 			head = fmt.Sprintf("%d leaves in the checkpoint cosigned at %s.", o.Published, o.AsOf)
 		}
 		line("%s %s", leader, head)
-		cosign, raft := fmt.Sprintf("; %d cosign", o.Cosigning), fmt.Sprintf("%d of %d voters up", o.VotersUp, o.Voters)
-		if !o.Whole {
-			cosign, raft = "", fmt.Sprintf("%d voters", o.Voters)
-		}
-		line("Quorum: %d of %d nodes, tolerates %d dishonest%s.  Raft: %s.  Feature level %d.",
-			o.Quorum, o.Cosigners, o.Tolerates, cosign, raft, o.Level)
-		if o.Whole {
-			line("%s", o.Reserve())
-		}
+		line("Quorum: %d of %d nodes, tolerates %d dishonest; %d cosign.  Raft: %d of %d voters up.  Feature level %d.",
+			o.Quorum, o.Cosigners, o.Tolerates, o.Cosigning, o.VotersUp, o.Voters, o.Level)
+		line("%s", o.Reserve())
 		line("")
 	}
 	line("%-12s %-10s %-6s %10s %8s  %-14s %9s %10s  %s", "NODE", "ROLE", "READY", "LEAVES", "LAG", "COSIGNS", "CLOCK",

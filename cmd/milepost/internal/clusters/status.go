@@ -23,9 +23,9 @@ import (
 func statusCommand() *cli.Command {
 	return &cli.Command{
 		Name: "status", Usage: "show the leader and each node's health, lag and cosigning status",
-		Description: "Queries all nodes, or only --node, and lists any problems. --watch redraws the screen every second,\n" +
+		Description: "Lists all nodes, or only --node, and the log's problems. --watch redraws the screen every second,\n" +
 			"or appends a line if the output is not a terminal. Without --as, the local node's key is used.\n" +
-			"For scripts, --check queries all nodes and sets the exit status: 0 the log accepts records, 1 it does not,\n" +
+			"For scripts, --check ignores --node and sets the exit status: 0 the log accepts records, 1 it does not,\n" +
 			"2 the check could not run, 3 the log accepts records but one more node failure could stop it.",
 		Flags: command.ClientFlags(command.JSONFlag, &cli.BoolFlag{Name: "watch", Usage: "refresh every second until interrupted"},
 			&cli.BoolFlag{Name: "check", Usage: "report whether the log accepts records, as one line of output and as the exit status"}),
@@ -38,7 +38,7 @@ func statusCommand() *cli.Command {
 			}
 			l := &statusPoller{c: c, only: c.String("node")}
 			if c.Bool("check") {
-				// Query all nodes even if --node is set, because fault tolerance depends on the state of every node.
+				// List all nodes even if --node is set, because fault tolerance depends on the state of every node.
 				l.only = ""
 				if c.Bool("watch") {
 					return command.UsageError("--check and --watch cannot be combined")
