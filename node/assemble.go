@@ -93,7 +93,7 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		FetchBridge: n.exchange.FetchBridge, RotateKeys: n.rotateKeys, OnRemoved: n.forgetDocuments,
 		CloseStrangers: func() { n.port.CloseStrangers() },
 	})
-	clock := batch.NewClockChecker(n.now, n.peers.QueryClocks, func(err error) {
+	clock := batch.NewClockChecker(n.now, n.peers.QueryClocks, n.clocksNeeded, func(err error) {
 		n.log.Error("proposals suspended", "err", err)
 		if n.Leads() {
 			// Give up leadership, because another node's clock may be correct.
@@ -101,6 +101,18 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		}
 	}, n.life.Go)
 	n.batcher = batch.New(func(p *fsm.Proposal) (*fsm.BatchResult, error) { return n.commit(p, clock) }, n.now)
+}
+
+// clocksNeeded returns how many clocks must agree before this node proposes a batch: as many as can commit an entry.
+// An only voter also needs one peer, unless it can acknowledge records alone.
+func (n *Node) clocksNeeded() int {
+	voters := 0
+	for _, s := range n.raft.Servers() {
+		if s.Suffrage == raft.Voter {
+			voters++
+		}
+	}
+	return max(voters/2+1, min(n.Policy().Quorum(), 2))
 }
 
 // commit proposes a batch and waits until this node has applied it.

@@ -76,7 +76,8 @@ func TestClocksThatAreOff(t *testing.T) {
 	clock := nodetest.NewClocks()
 	nodetest.Start(t, func(id string, cfg *node.Config) { cfg.Now = clock.Of(id) }).RunSubtests(t,
 		nodetest.Subtest{Name: "a follower a year behind", Run: func(t *testing.T, c *nodetest.Harness) { followerAYearBehind(t, c, clock) }},
-		nodetest.Subtest{Name: "a leader three minutes off", Run: func(t *testing.T, c *nodetest.Harness) { leaderThreeMinutesOff(t, c, clock) }})
+		nodetest.Subtest{Name: "a leader three minutes off", Run: func(t *testing.T, c *nodetest.Harness) { leaderThreeMinutesOff(t, c, clock) }},
+		nodetest.Subtest{Name: "two voters ahead", Run: func(t *testing.T, c *nodetest.Harness) { twoVotersAhead(t, c, clock) }})
 }
 
 // A leader whose clock is slightly slow dates its batches accordingly. No valid record is rejected, and proof files
@@ -155,4 +156,22 @@ func leaderThreeMinutesOff(t *testing.T, c *nodetest.Harness, clock nodetest.Clo
 		clock.Set("lyon", 0)
 		c.WaitAgreed()
 	}
+}
+
+// The leader's wrong clock is the median of the running nodes, and another voter would store its entry. Committing that
+// entry would stop every node with a correct clock.
+func twoVotersAhead(t *testing.T, c *nodetest.Harness, clock nodetest.Clocks) {
+	lead(c, "lyon")
+	size, _ := c.WaitAgreed()
+	c.StopNode("mutual")
+	clock.Set("turin", time.Hour)
+	clock.Set("lyon", 23*time.Minute)
+	note := c.Reading(nodetest.NewVIN(), 50_000)
+	_, err := c.Nodes["lyon"].Submit(t.Context(), note)
+	if now, _ := c.Nodes["lyon"].TreeHead(); err == nil || now != size {
+		t.Fatalf("the tree grew from %d to %d leaves: %v", size, now, err)
+	}
+	clock.Set("turin", 0)
+	clock.Set("lyon", 0)
+	c.Ack("leeds", note)
 }

@@ -22,7 +22,7 @@ func TestResultIsCachedUntilTheTermOrClockChanges(t *testing.T) {
 			return []time.Duration{-skew, -skew}
 		}
 		now := func() time.Time { return time.Now().Add(skew) }
-		c := NewClockChecker(now, offsets, func(error) {}, func(fn func()) bool { go fn(); return true })
+		c := NewClockChecker(now, offsets, func() int { return 2 }, func(error) {}, func(fn func()) bool { go fn(); return true })
 		for _, step := range []struct {
 			term    uint64
 			skew    time.Duration
@@ -32,6 +32,33 @@ func TestResultIsCachedUntilTheTermOrClockChanges(t *testing.T) {
 			if err := c.Check(t.Context(), step.term); (err != nil) != (skew != 0) || queries != step.queries {
 				t.Errorf("%+v: %v after %d queries", step, err, queries)
 			}
+		}
+	})
+}
+
+// A check without enough agreeing clocks fails, is not remembered, and does not replace an earlier result.
+func TestTooFewClocksAgree(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var others []time.Duration
+		c := NewClockChecker(time.Now, func(context.Context) []time.Duration { return others }, func() int { return 2 },
+			func(err error) { t.Error(err) }, func(fn func()) bool { go fn(); return true })
+		for _, step := range []struct {
+			term   uint64
+			others []time.Duration
+			passes bool
+		}{
+			{1, nil, false},
+			{1, []time.Duration{-23 * time.Minute, time.Hour}, false},
+			{1, []time.Duration{3 * time.Minute}, true},
+			{1, nil, true},
+			{1, nil, true},
+			{2, nil, false},
+		} {
+			others = step.others
+			if err := c.Check(t.Context(), step.term); (err == nil) != step.passes {
+				t.Errorf("%+v: %v", step, err)
+			}
+			time.Sleep(clockEvery)
 		}
 	})
 }

@@ -5,6 +5,6 @@
 // the number of queued records.
 //
 // Log time never decreases, so one batch dated far in the future would affect every later record. ClockChecker lets a
-// leader propose only while its clock is within two minutes of the median of the nodes that respond. This assumes that
-// most of those nodes have a correct clock.
+// leader propose only while its clock is within two minutes of the median of the nodes that respond, and enough of
+// their clocks agree with it. This assumes that so many nodes never share a wrong clock.
 package batch
