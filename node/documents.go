@@ -107,7 +107,9 @@ func (n *Node) documentPeers() (member string, others []documents.Peer) {
 	for _, l := range n.peers.Links() {
 		if v := nodes[l.ID]; v != nil {
 			s, looked := seen[l.ID]
-			others = append(others, documents.Peer{ID: l.ID, Member: v.Member, Up: looked && s.Err == nil, Client: l.Client})
+			// A rejoining peer responds, but would hold up each copy until the request times out.
+			up := looked && s.Err == nil && s.Report.Role != "stopped"
+			others = append(others, documents.Peer{ID: l.ID, Member: v.Member, Up: up, Client: l.Client})
 		}
 	}
 	if own := nodes[n.id]; own != nil {

@@ -168,8 +168,12 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 	if err := durable.SyncDir(n.dir); err != nil {
 		return fault.New("data_dir", n.dir, "the data directory cannot be synced").Because(err)
 	}
+	trusted, err := n.trustedPolicy()
+	if err != nil {
+		return err
+	}
 	n.registry = registry.New(registry.Config{
-		ID: n.id, Origin: n.origin, Founding: n.founding, Predecessor: n.predecessor,
+		ID: n.id, Origin: n.origin, Founding: n.founding, Predecessor: n.predecessor, Trusted: trusted,
 		State: n.state, Heads: n.heads, Log: n.log, Now: n.now,
 	})
 	view := n.tree.View()
@@ -179,7 +183,6 @@ func (n *Node) open(cfg Config, watchdog *disk.Watchdog) error {
 	if err := n.registry.LoadPolicies(view); err != nil {
 		return err
 	}
-	var err error
 	n.keys, err = keyring.Open(keyring.Config{
 		ID: n.id, Origin: n.origin, Cluster: n.cluster, Now: n.now, Registered: n.registry.Self,
 		Outdated: func() bool { return n.rejoining.Load() && (n.rejoiner == nil || n.rejoiner.Err() != nil) },

@@ -12,11 +12,14 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/internal/election"
 	"github.com/milepost-log/milepost/node/internal/membership"
+	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/node/internal/rejoin"
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/record"
@@ -82,18 +85,49 @@ func (n *Node) mayHaveRun(dial client.DialFunc) bool {
 func (n *Node) newRejoiner() *rejoin.Rejoiner {
 	return rejoin.New(rejoin.Config{
 		ID: n.id, Origin: n.origin, Ledger: n.ledger, Heads: n.heads, Log: n.log, Now: n.now,
-		Applied: func() (store.Applied, error) { return fsm.AppliedState(n.tree) },
-		Apply:   func(from, to uint64) error { return n.replay(n.state, from, to) },
-		Peers:   n.peers.Clients,
-		Quorums: func(ctx context.Context) []election.Quorum {
-			// Without the bridges, every past policy would apply, and removed nodes would have to respond.
-			newest, _, _ := n.heads.State()
-			if _, unbridged := n.registry.RequiredPolicies(newest); len(unbridged) > 0 {
-				n.exchange.FetchBridge(ctx, unbridged[len(unbridged)-1].Index)
-			}
-			return n.quorums()
-		},
+		Applied:  func() (store.Applied, error) { return fsm.AppliedState(n.tree) },
+		Apply:    func(from, to uint64) error { return n.replay(n.state, from, to) },
+		Peers:    n.peers.Clients,
+		Discover: n.discoverNodes, FetchBridges: n.fetchBridges, Quorums: n.newestQuorums,
 	})
+}
+
+// trustedPolicy returns the policy in the trust policy file of a node that has lost its data. It returns nil for any
+// other node, or if there is no such file.
+func (n *Node) trustedPolicy() (*verify.Policy, error) {
+	if _, err := os.Stat(n.cluster.PolicyPath()); !n.rejoining.Load() || errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return cluster.ReadPolicy(n.cluster.PolicyPath())
+}
+
+// discoverNodes implements rejoin.Config.Discover.
+func (n *Node) discoverNodes(ctx context.Context) error {
+	n.membership.DiscoverOnce(ctx)
+	if !n.registry.Outdated() {
+		return nil
+	}
+	return fault.New("set_back", "", "no node has proved that the log has reached the policy in "+n.cluster.PolicyPath()).
+		WithHint("start the other nodes; check that this file is the published policy, unedited, and that the " +
+			"cluster file has the address of a current node, then restart this node")
+}
+
+// fetchBridges implements rejoin.Config.FetchBridges.
+func (n *Node) fetchBridges(ctx context.Context) {
+	newest, _, _ := n.heads.State()
+	if _, unbridged := n.registry.RequiredPolicies(newest); len(unbridged) > 0 {
+		n.exchange.FetchBridge(ctx, unbridged[len(unbridged)-1].Index)
+	}
+}
+
+// newestQuorums implements rejoin.Config.Quorums.
+func (n *Node) newestQuorums() (all []election.Quorum, unreached bool) {
+	policy, governance := n.registry.ProvenPolicy()
+	if policy == nil {
+		return n.quorums(), false
+	}
+	ids, needed := quorum.Nodes(policy, func(key string) bool { return quorum.IsNodeKey(governance, key) })
+	return []election.Quorum{{Cosigners: ids, Needed: needed}}, true
 }
 
 // startRaft starts Raft. A node that has lost its data starts it later, once its peers have confirmed its tree.
@@ -113,17 +147,23 @@ func (n *Node) startRaft() error {
 }
 
 func (n *Node) rejoin(ctx context.Context) error {
-	n.membership.DiscoverOnce(ctx) // the keys and addresses in the genesis or the backup may be outdated
+	n.documents.ReportLoss() // the peers can copy documents to each other while this node copies the ledger
 	if err := n.rejoiner.Run(ctx); err != nil {
 		return err
 	}
 	n.rotateKeys() // from now on, the key files must match the registration
-	n.documents.ReportLoss(ctx)
 	return n.raft.Start()
 }
 
-// endRejoin is called once the node holds every entry that it may have stored before its loss.
+// endRejoin is called once a node that has lost some or all of its data holds every entry that it may have stored.
 func (n *Node) endRejoin() {
+	// The node can store documents again once it has a published checkpoint.
+	size, _, _ := n.heads.State()
+	n.life.Run(func(ctx context.Context) {
+		if n.WaitPublished(ctx, size, api.ErrLate) == nil {
+			n.documents.ReportLoss()
+		}
+	})
 	if !n.rejoining.Swap(false) {
 		return
 	}

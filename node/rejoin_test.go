@@ -339,18 +339,33 @@ func TestRejoinAfterGovernanceChanges(t *testing.T) {
 	})
 }
 
-// The peers replace the copies of documents that were on the lost disk, even if they never saw the node go down.
+// The peers replace the copies of documents that were on the lost disk, without the delay that allows for a restart.
+// With two nodes, the second copy can only go to the returning node.
 func TestRejoinedNodeGetsItsDocumentsBack(t *testing.T) {
 	t.Parallel()
-	c := startShaped(t, 2, 2, func(_ string, cfg *node.Config) {
-		cfg.DocumentRepairDelay = 100 * time.Millisecond
-	})
+	c := startShaped(t, 2, 2, func(_ string, cfg *node.Config) { cfg.DocumentRepairDelay = time.Hour })
 	photo := c.Uploaded("leeds")
 	c.LoseDisk("leeds", false)
 	c.Rejoin("leeds", "")
 	waitRejoined(c, "leeds")
 	c.Eventually("the document at leeds", func() bool { return c.DocumentPath("leeds", photo) != "" })
 	c.MustServe("leeds", photo)
+}
+
+// The peers restore the second copy among themselves while the node is still unable to return.
+func TestDocumentsAreCopiedWhileANodeRejoins(t *testing.T) {
+	t.Parallel()
+	c := startShaped(t, 4, 3, func(_ string, cfg *node.Config) { cfg.DocumentRepairDelay = time.Hour })
+	photo := c.Uploaded("leeds")
+	c.WaitAgreed()
+	holders := func() []string {
+		return slices.DeleteFunc(c.IDs(), func(id string) bool { return c.DocumentPath(id, photo) == "" })
+	}
+	c.StopNode(slices.DeleteFunc(c.IDs(), func(id string) bool { return slices.Contains(holders(), id) })[0])
+	c.LoseDisk("leeds", false)
+	c.Rejoin("leeds", "")
+	c.Eventually("a second copy", func() bool { return len(holders()) == 2 })
+	trouble(c, "leeds", "needs a response")
 }
 
 func TestSingleNodeCannotRejoin(t *testing.T) {

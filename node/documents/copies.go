@@ -20,7 +20,7 @@ import (
 // Peer is another node of the log.
 type Peer struct {
 	ID, Member string
-	Up         bool // the peer responded to the latest status request
+	Up         bool // the peer responded to the latest status request, and was not rejoining
 	Client     *client.Client
 }
 
@@ -36,27 +36,30 @@ type Copies struct {
 	// needless copying while a peer restarts. Zero selects the default.
 	Settle time.Duration
 
-	lost     chan Name     // documents that a peer has reported losing
-	emptied  chan struct{} // signalled when a peer reports that it has lost all its documents
-	drain    *drainState
-	warnings *atomic.Pointer[[]error] // result of the latest repair pass
+	lost       chan Name     // documents that a peer has reported losing
+	emptied    chan struct{} // signalled when a peer reports that it has lost documents that it cannot list
+	unreported chan struct{} // signalled when this node has a loss to report
+	drain      *drainState
+	warnings   *atomic.Pointer[[]error] // result of the latest repair pass
 }
 
 // NewCopies initialises c, whose exported fields must be set.
 func NewCopies(c Copies) *Copies {
 	c.lost = make(chan Name, heldBatch)
 	c.emptied = make(chan struct{}, 1)
+	c.unreported = make(chan struct{}, 1)
 	c.drain = &drainState{requests: make(chan struct{}, 1)}
 	c.warnings = new(atomic.Pointer[[]error])
 	return &c
 }
 
 const (
-	wantedCopies = 2 // each copy must be on a different member's node
-	settle       = 20 * time.Second
-	pollInterval = time.Second
-	heldBatch    = 1000
-	sendTimeout  = 2 * time.Minute
+	wantedCopies  = 2 // each copy must be on a different member's node
+	settle        = 20 * time.Second
+	pollInterval  = time.Second
+	reportTimeout = 3 * time.Second // time allowed for a peer to receive the report of a loss
+	heldBatch     = 1000
+	sendTimeout   = 2 * time.Minute
 )
 
 // HandIn stores an uploaded document and replicates it to another member's node. It returns the IDs of the nodes
@@ -212,17 +215,23 @@ func (c *Copies) ask(ctx context.Context, q client.HeldRequest, names []Name) []
 	return where
 }
 
-// ReportLoss asks the peers for a repair pass, because this node has lost its documents and cannot list them.
-func (c *Copies) ReportLoss(ctx context.Context) { c.ask(ctx, client.HeldRequest{Lost: true}, nil) }
+// ReportLoss asks every peer for a repair pass, because this node has lost documents and cannot list them. It returns
+// immediately. Run repeats the request until each peer has received it.
+func (c *Copies) ReportLoss() { signal(c.unreported) }
+
+// signal sends on a channel with a buffer of one, unless an earlier signal is still pending.
+func signal(pending chan<- struct{}) {
+	select {
+	case pending <- struct{}{}:
+	default:
+	}
+}
 
 // Held reports to a peer which of the listed documents this node stores.
 func (c *Copies) Held(q *client.HeldRequest) *client.HeldAnswer {
 	out := &client.HeldAnswer{Held: make([]bool, len(q.Documents))}
 	if q.Lost && len(q.Documents) == 0 {
-		select {
-		case c.emptied <- struct{}{}:
-		default: // an earlier report is still pending
-		}
+		signal(c.emptied)
 	}
 	for i, h := range q.Documents {
 		n := Name{Author: h.Author, Leaf: h.Record, Sum: h.Digest}

@@ -14,13 +14,14 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// Run maintains the copies until ctx ends. It runs a repair pass every hour, and whenever a peer goes down or comes
-// back or reports the loss of its data. It also verifies all local documents once in each period given by pace. A pace
-// of 0 disables verification.
+// Run maintains the copies until ctx ends. It runs a repair pass every hour, shortly after a peer goes down or comes
+// back, and immediately when a peer reports the loss of its data. It also verifies all local documents once in each
+// period given by pace. A pace of 0 disables verification.
 func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var background sync.WaitGroup
 	defer background.Wait()
 	background.Go(func() { c.runDrain(ctx) })
+	background.Go(func() { c.reportLosses(ctx) })
 	if pace > 0 && c.cfg.NoKey == nil {
 		background.Go(func() { c.scrub(ctx, pace) })
 	}
@@ -29,6 +30,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	var up []string
 	delay := cmp.Or(c.Settle, settle)
 	due := time.Now().Add(delay)
+	var rested time.Time // a reported loss starts no pass before this time, so that a peer cannot keep the node busy
 	// A scheduled repair can be brought forward but never postponed. Otherwise a peer that keeps restarting would
 	// prevent all repairs.
 	repairWithin := func(d time.Duration) {
@@ -48,7 +50,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 			}
 			continue
 		case <-c.emptied:
-			repairWithin(delay)
+			repairWithin(min(time.Until(rested), delay))
 		case <-tick.C:
 		}
 		_, peers := c.Nodes()
@@ -63,10 +65,43 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 			up = now
 			repairWithin(delay)
 		}
-		if time.Now().After(due) {
-			due = time.Now().Add(3 * delay) // retry soon unless the pass succeeds
+		if begun := time.Now(); !begun.Before(due) {
+			due = begun.Add(3 * delay) // retry soon unless the pass succeeds
 			if c.repair(ctx) {
 				due = due.Add(time.Hour)
+			}
+			rested = time.Now().Add(max(time.Since(begun), pollInterval))
+		}
+	}
+}
+
+// reportLosses delivers the requests of ReportLoss until ctx ends.
+func (c *Copies) reportLosses(ctx context.Context) {
+	var informed map[string]bool // peers that have received the latest report
+	var retry <-chan time.Time   // nil while no report is outstanding
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-c.unreported:
+			informed = map[string]bool{}
+		case <-retry:
+		}
+		retry = nil
+		_, peers := c.Nodes()
+		peers = slices.DeleteFunc(peers, func(p Peer) bool { return informed[p.ID] })
+		errs := make([]error, len(peers))
+		attempt, cancel := context.WithTimeout(ctx, reportTimeout)
+		var sending sync.WaitGroup
+		for i, p := range peers {
+			sending.Go(func() { _, errs[i] = p.Client.Held(attempt, &client.HeldRequest{Lost: true}) })
+		}
+		sending.Wait()
+		cancel()
+		for i, p := range peers {
+			informed[p.ID] = errs[i] == nil || fault.Code(errs[i]) == "not_found" // a version without documents
+			if !informed[p.ID] {
+				retry = time.After(pollInterval)
 			}
 		}
 	}

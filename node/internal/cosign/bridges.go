@@ -29,14 +29,24 @@ func (x *Exchange) storeBridges(view *log.View, note []byte, records []heads.Pol
 	return nil
 }
 
-// FetchBridge requests bridges from each peer in turn, and reports whether the policy record at index now has a bridge.
+// bridgeTimeout is the time allowed for a peer to send all its bridges.
+const bridgeTimeout = 5 * time.Second
+
+// FetchBridge requests bridges from all peers, and reports whether the policy record at index now has a bridge. The
+// requests run concurrently, because the peers include each removed node until the bridge of its removal is stored.
 func (x *Exchange) FetchBridge(ctx context.Context, index uint64) bool {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, bridgeTimeout)
 	defer cancel()
-	for _, p := range x.cfg.Peers.Links() {
-		if err := x.fetchBridges(ctx, p); err != nil {
-			continue // try the next peer
-		}
+	links := x.cfg.Peers.Links()
+	responses := make(chan []byte, len(links))
+	for _, p := range links {
+		go func() {
+			data, _ := p.Client.Get(ctx, "/v1/bridges") // acceptBridges rejects the empty result of a failure
+			responses <- data
+		}()
+	}
+	for range links {
+		_ = x.acceptBridges(<-responses) // another peer may send the bridges that this response lacks
 		if x.cfg.Heads.Bridged(index) {
 			return true
 		}

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
@@ -33,26 +34,38 @@ func (m *Manager) Discover(ctx context.Context) {
 	}
 }
 
-// DiscoverOnce requests a governance proof from every known address, and adopts the newest.
+// DiscoverOnce requests a governance proof from every known address, and adopts the newest. The requests run
+// concurrently, because many of the addresses may belong to machines that no longer exist.
 func (m *Manager) DiscoverOnce(ctx context.Context) {
-	for _, address := range m.knownAddresses() {
-		data, err := FetchGovernance(ctx, address, m.cfg.Keys.Identity(), m.cfg.Dial)
-		if err != nil {
-			continue // try the next address
+	addresses := m.knownAddresses()
+	proofs := make([][]byte, len(addresses))
+	var fetching sync.WaitGroup
+	for i, address := range addresses {
+		fetching.Go(func() {
+			if data, err := FetchGovernance(ctx, address, m.cfg.Keys.Identity(), m.cfg.Dial); err == nil {
+				proofs[i] = data
+			}
+		})
+	}
+	fetching.Wait()
+	adopted := false
+	for i, data := range proofs {
+		if data == nil {
+			continue
 		}
-		switch err := m.cfg.Registry.AcceptProof(data); fault.Code(err) {
-		case "node_removed":
+		switch err := m.cfg.Registry.AcceptProof(data); {
+		case err == nil:
+			adopted = true
+		case fault.Code(err) == "node_removed":
 			m.cfg.OnRemoved()
 			m.cfg.Life.Fail(err)
 			return
-		case "behind": // the proof contains nothing new
-		default:
-			if err != nil {
-				m.cfg.Log.Warn("rejected cluster membership proof", "address", address, "err", err)
-				continue
-			}
-			m.cfg.RotateKeys() // the proof may also register new keys for this node
+		case fault.Code(err) != "behind":
+			m.cfg.Log.Warn("rejected cluster membership proof", "address", addresses[i], "err", err)
 		}
+	}
+	if adopted {
+		m.cfg.RotateKeys() // the proof may also register new keys for this node
 	}
 }
 

@@ -3,6 +3,7 @@ package registry
 import (
 	"log/slog"
 	"maps"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,10 +22,12 @@ type Config struct {
 	Origin      string
 	Founding    *cluster.Founding
 	Predecessor *verify.Predecessor // the log from which the current log was recovered, or nil
-	State       *fsm.Machine
-	Heads       *heads.Store
-	Log         *slog.Logger
-	Now         func() time.Time
+	// Trusted is a policy that the operator vouches for, or nil. Proofs that end before this policy are rejected.
+	Trusted *verify.Policy
+	State   *fsm.Machine
+	Heads   *heads.Store
+	Log     *slog.Logger
+	Now     func() time.Time
 }
 
 // Registry is a node's view of governance. It is safe for concurrent use.
@@ -33,7 +36,9 @@ type Registry struct {
 	initial     []*verify.Node                   // the nodes in the genesis file
 	provisional map[string]bool                  // texts of the policies that a later record of the genesis file replaces
 	policies    atomic.Pointer[[]heads.PolicyAt] // every policy that has been in force, oldest first
-	proven      atomic.Pointer[provenNodes]
+
+	accepting sync.Mutex            // held while a proof is compared with its predecessor and stored
+	proven    atomic.Pointer[proof] // the most recent proof that was ahead of the local tree, or nil
 }
 
 // New returns a registry. Call LoadPolicies before using it.
@@ -62,8 +67,12 @@ func wasRegistered(a *verify.Authority, id string) bool {
 // Nodes returns a new map of the registered nodes by ID. The nodes come from the local tree, unless AcceptProof has
 // accepted a newer proof. Initial nodes that are not in the tree yet come from the genesis file.
 func (reg *Registry) Nodes() map[string]*verify.Node {
-	if l := reg.provenAhead(); l != nil {
-		return maps.Clone(l.Nodes)
+	if p := reg.provenAhead(); p != nil {
+		return maps.Clone(p.governance.Nodes)
+	}
+	proven := reg.proven.Load()
+	published := func(v verify.Gone) bool {
+		return reg.cfg.Heads.Bridged(v.Index) || proven != nil && proven.governance.Gone(v.ID)
 	}
 	nodes := map[string]*verify.Node{}
 	reg.cfg.State.WithAuthority(func(a *verify.Authority) {
@@ -79,7 +88,7 @@ func (reg *Registry) Nodes() map[string]*verify.Node {
 		// A removed node stays in the list until its removal is published. The previous policy may need that node's
 		// cosignature, and the node may even be the leader that collects the cosignatures.
 		for _, v := range a.Governance.Removed {
-			if v.Index > a.Governance.Begins() && !reg.cfg.Heads.Bridged(v.Index) {
+			if v.Index > a.Governance.Begins() && !published(v) {
 				nodes[v.ID] = v.Node
 			}
 		}
@@ -180,45 +189,4 @@ func (reg *Registry) MissingGenesisRecords() (missing []*record.Record) {
 		}
 	})
 	return missing
-}
-
-// provenNodes is the governance state from a proof that was ahead of the local tree.
-type provenNodes struct {
-	size uint64 // tree size of the proof
-	*verify.Governance
-}
-
-// provenAhead returns the latest accepted proof, or nil once the local tree has caught up with it.
-func (reg *Registry) provenAhead() *provenNodes {
-	s := reg.proven.Load()
-	if s == nil {
-		return nil
-	}
-	if newest, _, _ := reg.cfg.Heads.State(); newest >= s.size {
-		return nil
-	}
-	return s
-}
-
-// AcceptProof verifies a governance proof against the current policy and adopts its node list. The error code is
-// "node_removed" if the proof removes this node, and "behind" if the proof contains nothing new. Other codes come
-// from verify.Verify.
-func (reg *Registry) AcceptProof(data []byte) error {
-	r := verify.Verify(data, verify.Options{Policy: reg.Policy(), Now: reg.cfg.Now(), Subject: record.Governance})
-	if r.Failure != nil {
-		return r.Failure
-	}
-	newest, _, _ := reg.cfg.Heads.State()
-	if before := reg.proven.Load(); before != nil {
-		newest = max(newest, before.size)
-	}
-	switch {
-	case r.Size <= newest:
-		return api.ErrLate
-	case r.Governance.Gone(reg.cfg.ID):
-		return ErrRemoved
-	}
-	reg.cfg.Log.Info("updated peers from a proof ahead of the local tree", "size", r.Size)
-	reg.proven.Store(&provenNodes{r.Size, r.Governance})
-	return nil
 }

@@ -2,6 +2,7 @@ package rejoin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,34 +33,38 @@ func isTemporary(err error) bool { return errors.As(err, new(temporaryError)) }
 
 // sources are the peers from which a node copies entries.
 type sources struct {
-	peers []*report // the peers that responded and have their data
-	// copies is the number of peers that must send the same entry. An applied entry cannot be taken back, and the tree
-	// does not cover terms and Raft configurations, so a single dishonest peer could otherwise ruin the copy.
-	copies int
-	// leaderless is true if no leader can bring the peers level. The last entries then need only come from every
-	// peer that has them.
+	peers  []*report // the peers that responded and have their data, the furthest first
+	copies int       // number of peers that must send the same entry
+	end    uint64    // last entry that is copied from these sources
+	// leaderless is true if no leader can bring the peers level. An entry then need only come from every peer that
+	// has it.
 	leaderless bool
 }
 
-// sourcesFor selects the sources from the latest reports.
-func (r *Rejoiner) sourcesFor(ctx context.Context, reports []*report) (*sources, error) {
-	surveys, err := r.evaluate(ctx, reports)
+// sourcesFor selects the sources for the entries from next onwards. It uses the newest known policy, whatever the age
+// of the entries: the nodes of an earlier policy may be gone, and their keys may have been stolen.
+func (r *Rejoiner) sourcesFor(next uint64, reports []*report) (*sources, error) {
+	surveys, err := r.evaluate(reports)
 	if err != nil {
 		return nil, err
 	}
 	s := surveys[len(surveys)-1]
-	from := &sources{leaderless: s.leaderless() && s.caughtUp().Confirmed()}
-	possible := 0
+	from := &sources{copies: s.Copies()}
 	for _, p := range reports {
-		if !p.lost {
-			possible++
-		}
-		if p.status != nil && !p.lost {
+		if p.status != nil && !p.lost && slices.ContainsFunc(s.Peers, func(v Peer) bool { return v.ID == p.id }) {
 			from.peers = append(from.peers, p)
 		}
 	}
-	overlap := 2*s.Quorum - s.Cosigners // one more than the number of dishonest nodes that the policy tolerates
-	from.copies = min(max(overlap, 2), possible)
+	if len(from.peers) == 0 {
+		return from, nil
+	}
+	slices.SortStableFunc(from.peers, func(a, b *report) int { return cmp.Compare(b.committed, a.committed) })
+	// Copy the entries that enough peers have first, so that the exception below depends on recent voters.
+	from.end = from.peers[min(from.copies, len(from.peers))-1].committed
+	if from.end < next || len(from.peers) < from.copies {
+		from.end = from.peers[0].committed
+		from.leaderless = s.leaderless() && s.caughtUp().Confirmed()
+	}
 	return from, nil
 }
 
@@ -69,20 +74,14 @@ func (r *Rejoiner) copyEntries(ctx context.Context, reports []*report) error {
 	if err != nil {
 		return err
 	}
-	var end uint64
-	for _, p := range reports {
-		if p.status != nil && !p.lost {
-			end = max(end, p.committed)
-		}
-	}
-	for next := applied.Index + 1; next <= end; {
-		from, err := r.sourcesFor(ctx, reports) // again for each chunk, because entries can change the policy
-		if err != nil {
+	for next := applied.Index + 1; ; {
+		from, err := r.sourcesFor(next, reports) // again for each chunk, because entries can change the policy
+		if err != nil || from.end < next {
 			return err
 		}
-		entries, fetchErr := from.chunk(ctx, next, int(min(end-next+1, chunkEntries)))
+		entries, fetchErr := from.chunk(ctx, next, int(min(from.end-next+1, chunkEntries)))
 		if err := r.install(entries); fault.Code(err) == "clock" {
-			return temporaryError{err} // the ledger accepts the entries once this node's clock is correct
+			return temporaryError{err} // the ledger accepts the entries once this node's clock has caught up
 		} else if err != nil {
 			return err
 		}
@@ -90,9 +89,8 @@ func (r *Rejoiner) copyEntries(ctx context.Context, reports []*report) error {
 			return temporaryError{fetchErr}
 		}
 		next += uint64(len(entries))
-		r.setWaiting(waitingFor(fmt.Sprintf("it has copied %d of %d ledger entries", next-1, end), automatic))
+		r.setWaiting(waitingFor(fmt.Sprintf("it has copied %d of %d ledger entries", next-1, from.end), automatic))
 	}
-	return nil
 }
 
 // install stores committed entries and applies them. As in Raft, they replace any uncommitted entries of other terms
@@ -169,7 +167,7 @@ func (s *sources) entry(ctx context.Context, index uint64) (*raft.Log, error) {
 			fmt.Sprintf("the copies of ledger entry %d from %s differ", index, strings.Join(senders, ", "))).
 			WithHint("one of these nodes is dishonest or damaged: run `milepost audit` on each")
 	}
-	return nil, fault.New("behind", "", fmt.Sprintf("too few peers sent ledger entry %d", index))
+	return nil, fault.New("behind", "", fmt.Sprintf("too few peers sent ledger entry %d: %d of %d", index, len(received), needed))
 }
 
 func (p *report) entry(ctx context.Context, index uint64) (*raft.Log, error) {

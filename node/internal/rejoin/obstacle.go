@@ -35,14 +35,19 @@ func (r *Rejoiner) obstacle(surveys []*Survey, reports []*report, copyErr error)
 	case names(Conflicts) != "":
 		return waitingFor("its tree conflicts with the tree of "+names(Conflicts),
 			"a node or the backup is wrong: run `milepost audit` on each, and see docs/design/threat-model.md, Using evidence")
+	case fault.Code(copyErr) == "clock":
+		return waitingFor(copyErr.Error(), "correct this node's clock; if it is correct, the node continues when the "+
+			"entry is at most ten minutes ahead")
 	case names(Silent) != "" && !s.caughtUp().Confirmed():
 		return waitingForSilent(s.with(Silent), reports)
 	case names(Ahead) != "" && fault.Code(copyErr) == "root_mismatch":
 		return waitingFor(copyErr.Error(), fault.Hint(copyErr))
-	case fault.Code(copyErr) == "clock":
-		return waitingFor("the peers' entries are dated ahead of its clock", "correct this node's clock")
+	case names(Ahead) != "" && copyErr != nil:
+		return waitingFor(copyErr.Error(), "if this persists, restore a new backup of "+names(Ahead)+" with --rejoin")
 	case names(Ahead) != "":
 		return waitingFor("it is copying the ledger from "+names(Ahead), automatic)
+	case s.Unreached && s.caughtUp().Confirmed():
+		return waitingFor("no peer has sent the latest change of the trust policy yet", automatic)
 	case names(Lost) != "":
 		return waitingFor("too few nodes can confirm its tree, because these have lost data too: "+names(Lost), recovery)
 	}

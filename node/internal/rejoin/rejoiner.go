@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -22,7 +23,8 @@ import (
 )
 
 const (
-	retryEvery    = 250 * time.Millisecond // pause between two surveys
+	firstPause    = 125 * time.Millisecond // pause after the first attempt; it then doubles
+	longestPause  = 2 * time.Second        // limits the load, because every attempt fetches a proof from every node
 	surveyTimeout = 3 * time.Second        // time allowed for a peer to report its state
 )
 
@@ -38,8 +40,16 @@ type Config struct {
 	Peers   func() map[string]*client.Client // connections to the other registered nodes, by ID
 	Applied func() (store.Applied, error)    // returns the tree's position and Raft configuration
 	Apply   func(from, to uint64) error      // applies stored ledger entries to the tree
-	// Quorums returns the policies that the next checkpoint must satisfy, with the current policy last.
-	Quorums func(context.Context) []election.Quorum
+
+	// Discover updates Peers and Quorums from the governance proofs of all known addresses. It returns an error if
+	// they are still older than the operator's trust policy.
+	Discover func(context.Context) error
+	// FetchBridges fetches the proofs that the policy changes in the local tree have taken effect. Without them, Peers
+	// and Quorums include the nodes of earlier policies.
+	FetchBridges func(context.Context)
+	// Quorums returns the policies that the log's next checkpoint must satisfy, with the newest last. The second result
+	// is true if the local tree has not reached that policy.
+	Quorums func() (all []election.Quorum, unreached bool)
 }
 
 // Rejoiner rebuilds a node's ledger and tree from its peers. Err may be called while Run is running.
@@ -75,28 +85,42 @@ func (r *Rejoiner) setWaiting(err error) {
 // Run returns nil once the peers have confirmed the tree and the node may start Raft, which must not be running.
 // Otherwise it returns the error of ctx or of a failed write.
 func (r *Rejoiner) Run(ctx context.Context) error {
-	for {
-		reports := r.ask(ctx)
-		copyErr := r.copyEntries(ctx, reports)
-		if copyErr != nil && !isTemporary(copyErr) {
-			return copyErr
-		}
-		surveys, err := r.evaluate(ctx, reports)
-		if err != nil {
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		waiting, err := r.attempt(ctx)
+		if waiting == nil || err != nil {
 			return err
-		}
-		waiting := r.obstacle(surveys, reports, copyErr)
-		if waiting == nil {
-			return r.finish(reports, surveys[len(surveys)-1])
 		}
 		if ctx.Err() == nil && waiting.Error() != r.Err().Error() {
 			r.cfg.Log.Warn("waiting for peers to confirm the tree", "err", waiting)
 		}
 		r.setWaiting(waiting)
-		if !lifecycle.Sleep(ctx, retryEvery) {
+		if !lifecycle.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
 	}
+}
+
+// attempt takes the node as far as its peers allow. Its first result explains why another attempt is needed.
+func (r *Rejoiner) attempt(ctx context.Context) (waiting, err error) {
+	// Discover the nodes in every attempt, so that removed nodes are never asked while a current node is reachable.
+	if outdated := r.cfg.Discover(ctx); outdated != nil {
+		return waitingFor(outdated.Error(), fault.Hint(outdated)), nil
+	}
+	r.cfg.FetchBridges(ctx)
+	reports := r.ask(ctx)
+	copyErr := r.copyEntries(ctx, reports)
+	if copyErr != nil && !isTemporary(copyErr) {
+		return nil, copyErr
+	}
+	r.cfg.FetchBridges(ctx)
+	surveys, err := r.evaluate(reports)
+	if err != nil {
+		return nil, err
+	}
+	if waiting := r.obstacle(surveys, reports, copyErr); waiting != nil {
+		return waiting, nil
+	}
+	return nil, r.finish(reports, surveys[len(surveys)-1])
 }
 
 // report is one peer's response to a survey.
@@ -150,7 +174,7 @@ func (p *report) fill(ctx context.Context, now time.Time) error {
 }
 
 // evaluate compares the reports with the local tree, and returns one survey for each required policy.
-func (r *Rejoiner) evaluate(ctx context.Context, reports []*report) ([]*Survey, error) {
+func (r *Rejoiner) evaluate(reports []*report) ([]*Survey, error) {
 	applied, err := r.cfg.Applied()
 	if err != nil {
 		return nil, err
@@ -159,20 +183,20 @@ func (r *Rejoiner) evaluate(ctx context.Context, reports []*report) ([]*Survey, 
 	for _, s := range applied.Configuration.Servers {
 		votes[string(s.ID)] = s.Suffrage == raft.Voter
 	}
-	var surveys []*Survey
-	for _, q := range r.cfg.Quorums(ctx) {
-		s := &Survey{Votes: votes[r.cfg.ID], Cosigners: len(q.Cosigners), Quorum: q.Needed}
-		for _, p := range reports {
-			finding, err := r.compare(p)
-			if err != nil {
-				return nil, err
-			}
-			s.Peers = append(s.Peers, Peer{p.id, votes[p.id], slices.Contains(q.Cosigners, p.id), finding})
+	findings := map[string]Finding{} // a node that was registered after the reports has the zero value, Silent
+	for _, p := range reports {
+		if findings[p.id], err = r.compare(p); err != nil {
+			return nil, err
 		}
-		// A copied entry may have registered a cosigner that has not been asked yet.
-		for _, id := range q.Cosigners {
-			if id != r.cfg.ID && !slices.ContainsFunc(reports, func(p *report) bool { return p.id == id }) {
-				s.Peers = append(s.Peers, Peer{id, votes[id], true, Silent})
+	}
+	registered := slices.Collect(maps.Keys(r.cfg.Peers()))
+	quorums, unreached := r.cfg.Quorums()
+	var surveys []*Survey
+	for _, q := range quorums {
+		s := &Survey{Votes: votes[r.cfg.ID], Cosigners: len(q.Cosigners), Quorum: q.Needed, Unreached: unreached}
+		for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(registered, q.Cosigners)))) {
+			if id != r.cfg.ID {
+				s.Peers = append(s.Peers, Peer{id, votes[id], slices.Contains(q.Cosigners, id), findings[id]})
 			}
 		}
 		surveys = append(surveys, s)

@@ -25,6 +25,8 @@ type Survey struct {
 	Peers     []Peer
 	Cosigners int // number of nodes that count towards the quorum, including the rejoining node
 	Quorum    int // number of cosignatures that a checkpoint needs
+	// Unreached is true if the node knows the policy from a proof, and its own tree does not contain the policy yet.
+	Unreached bool
 }
 
 // Confirmed reports whether the node may take part in Raft and cosign again.
@@ -34,6 +36,9 @@ type Survey struct {
 // every quorum that the rejoining node was part of. If too few peers have their data to form a quorum, all of those
 // must confirm, and they must be so many that every quorum included one of them.
 func (s *Survey) Confirmed() bool {
+	if s.Unreached {
+		return false
+	}
 	found := map[Finding]int{}
 	for _, p := range s.Peers {
 		if s.Votes && p.Votes && p.Finding == Silent {
@@ -53,6 +58,13 @@ func (s *Survey) Confirmed() bool {
 		return found[Confirms] >= inEveryQuorum
 	}
 	return found[Confirms] > 0
+}
+
+// Copies returns the number of peers that must send the same ledger entry: one more than the policy tolerates
+// dishonest nodes, and at least two, as far as that many peers may have their data. An applied entry cannot be taken
+// back, and the tree does not cover terms and Raft configurations, so a dishonest peer could otherwise ruin the copy.
+func (s *Survey) Copies() int {
+	return min(max(2*s.Quorum-s.Cosigners, 2), len(s.Peers)-len(s.with(Lost)))
 }
 
 // with lists the peers for which the survey has the given finding.
@@ -84,7 +96,7 @@ func (s *Survey) leaderless() bool {
 
 // caughtUp returns the survey as it would be once the node has copied the entries of the peers that are ahead.
 func (s Survey) caughtUp() *Survey {
-	s.Peers = append([]Peer(nil), s.Peers...)
+	s.Peers, s.Unreached = append([]Peer(nil), s.Peers...), false
 	for i := range s.Peers {
 		if s.Peers[i].Finding == Ahead {
 			s.Peers[i].Finding = Confirms

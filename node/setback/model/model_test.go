@@ -54,3 +54,17 @@ func TestDishonestLeader(t *testing.T) {
 		t.Error("the documented limit no longer applies: a private cosignature is harmless without the marker")
 	}
 }
+
+func TestRetiredKeys(t *testing.T) {
+	if _, err := searchRetired(4); err != nil {
+		t.Error(err)
+	}
+	outdated := retiredModel{policies: []nodeSet{0b1111, 0b0111, 0b10111, 0b10011}, eclipsed: true}
+	if _, err := outdated.search(); err == nil {
+		t.Error("the documented limit no longer applies: an eclipse is harmless although the trust policy is outdated")
+	}
+	configure(t, map[string]string{"rule": "survey"})
+	if _, err := searchRetired(4); err == nil {
+		t.Error("no violation was found although the largest proof wins")
+	}
+}
