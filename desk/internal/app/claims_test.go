@@ -8,7 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -50,7 +50,7 @@ func TestClaimIsSuspendedApprovedAndPaid(t *testing.T) {
 	}
 	addOwner(p.garage, p.vin).Try(photo).WantStatus(http.StatusForbidden)
 
-	limit := &money.Amount{Hundredths: 100_00, Currency: "EUR"}
+	limit := &scalar.Amount{Hundredths: 100_00, Currency: "EUR"}
 	junior := p.manufacturer.AddUser(authz.Principal{Name: "Jo", Role: authz.Support, Limit: limit})
 	junior.Register()
 	takeStep(junior, claim, "decide", "line0", "yes").Shows("limit is 100.00 EUR, and this amount is 186.40 EUR.")

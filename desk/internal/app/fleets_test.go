@@ -11,10 +11,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -144,7 +144,7 @@ func TestEstimatesAreApprovedWithinTheFleetLimit(t *testing.T) {
 	estimate(visits.AwaitingApproval, desktest.VIN(3), "price0", "10")
 	s.manager.Get("/").Shows("An estimate of 300.00 EUR was approved automatically")
 
-	ownLimit := &money.Amount{Hundredths: 500_00, Currency: "EUR"}
+	ownLimit := &scalar.Amount{Hundredths: 500_00, Currency: "EUR"}
 	s.manager = s.garage.AddUser(authz.Principal{
 		Name: "Deputy", Role: authz.ClientAdministrator, Client: s.client, Limit: ownLimit,
 	})

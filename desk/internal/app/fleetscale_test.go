@@ -15,12 +15,12 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -62,7 +62,7 @@ func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts 
 		visit := vehiclefacts.Visit{At: at, Workshop: workshop, Repair: quarter%2 == 0}
 		for i, currency := range []string{"EUR", "CHF"} {
 			cost, work := int64(1000+(n*7919+quarter*104_729+i)%90_000), fmt.Sprint("part", (n*quarter+i)%11)
-			amount := money.Amount{Hundredths: cost, Currency: currency}
+			amount := scalar.Amount{Hundredths: cost, Currency: currency}
 			visit.Lines = append(visit.Lines, vehiclefacts.Line{Work: work, Cost: amount})
 			if quarter < 8 {
 				continue

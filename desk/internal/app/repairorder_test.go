@@ -14,10 +14,10 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -168,7 +168,7 @@ func TestClientBooksAndApproves(t *testing.T) {
 	tab := ada.Get(path+"?go=on").Form("editor", "do", "save", "km", "9000", "order", "7", "work0", "Pads", "price0", "90")
 	ada.SaveVisit(tab)
 	setStage(ada, path, visits.AwaitingApproval)
-	part := visits.DeliveredPart{Number: "41060", Quantity100: 200, Price: money.Amount{Hundredths: 30_00, Currency: "EUR"}}
+	part := visits.DeliveredPart{Number: "41060", Quantity100: 200, Price: scalar.Amount{Hundredths: 30_00, Currency: "EUR"}}
 	storetest.Update(t, d.DB, func(tx *store.Tx) error {
 		orders, err := visits.Orders(tx, vin, time.Time{}, 0, "")
 		if err != nil || len(orders.Items) != 1 || orders.Items[0].Notes != "" {

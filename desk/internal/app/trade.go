@@ -8,7 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/app/pages/shop"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
@@ -34,7 +34,7 @@ func (d *Desk) buildTrade() {
 // currency returns the currency in which the host trades.
 func (d *Desk) currency(ctx context.Context) (string, error) {
 	seller, err := d.Billing.Seller(ctx, authz.Principal{Role: authz.Administrator})
-	return cmp.Or(seller.Currency, money.CurrencyOf(d.Log.Host(ctx).Country)), err
+	return cmp.Or(seller.Currency, i18n.CurrencyOf(d.Log.Host(ctx).Country)), err
 }
 
 // shop returns the parts pages for one site, identified by its auth service.

@@ -8,10 +8,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/clients/helpdesk"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // admitFleet adds a courier company with four vans. One van has an estimate awaiting approval, two have just been
@@ -31,7 +31,7 @@ func admitFleet(w *world) {
 		w.check(d.Fleets.SetLabel(w.ctx, manager.Principal, vans[i], fmt.Sprint("Van ", i+1), depot))
 	}
 	w.check(d.Fleets.SaveSettings(w.ctx, manager.Principal, fleets.Settings{
-		DowntimeCost: money.Amount{Hundredths: 140_00, Currency: "EUR"},
+		DowntimeCost: scalar.Amount{Hundredths: 140_00, Currency: "EUR"},
 	}))
 	w.notifyProgress(vans[0])
 

@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -17,7 +17,7 @@ import (
 // assigned, so the caller supplies the time.
 func (a access) principal(account int64, assigned time.Time) authz.Principal {
 	p := authz.Principal{Account: account, Name: a.Name, Role: a.Role, Vehicles: map[string]time.Time{}}
-	if limit, ok := money.Parse(a.Limit); ok {
+	if limit, ok := scalar.ParseAmount(a.Limit, ""); ok {
 		p.Limit = &limit
 	}
 	for _, vehicle := range a.Cars {

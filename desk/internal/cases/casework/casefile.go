@@ -12,10 +12,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
@@ -28,8 +28,8 @@ import (
 type caseFile struct {
 	*cases.Status
 	history *readmodel.History
-	records []*record.Record        // in log order
-	amounts map[string]money.Amount // keyed by commitment; omits amounts that are erased or hidden from the user
+	records []*record.Record         // in log order
+	amounts map[string]scalar.Amount // keyed by commitment; omits amounts that are erased or hidden from the user
 
 	user     authz.Principal
 	printer  *i18n.Printer
@@ -85,7 +85,7 @@ func recordsOf(history *readmodel.History, caseID string) (records []*record.Rec
 // parallelFetches limits the concurrent requests to the log for one page.
 const parallelFetches = 4
 
-func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (map[string]money.Amount, error) {
+func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (map[string]scalar.Amount, error) {
 	var values []documents.Document
 	for _, r := range records {
 		values = append(values, documents.Of(r)...)
@@ -114,9 +114,9 @@ func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (m
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	amounts := map[string]money.Amount{}
+	amounts := map[string]scalar.Amount{}
 	for _, opening := range openings {
-		if amount, ok := money.Parse(opening.Value); ok {
+		if amount, ok := scalar.ParseAmount(opening.Value, ""); ok {
 			amounts[opening.Commitment] = amount
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -49,8 +49,8 @@ func TestTotalIsUnknownUnlessEveryAmountCounts(t *testing.T) {
 		history: &readmodel.History{Results: []verify.Result{{Record: &record.Record{Body: body}}}},
 	}
 	for second, want := range map[string]bool{"5.00 EUR": true, "5.00 GBP": false, "erased": false} {
-		c.amounts = map[string]money.Amount{"a": {Hundredths: 100, Currency: "EUR"}}
-		if amount, ok := money.Parse(second); ok {
+		c.amounts = map[string]scalar.Amount{"a": {Hundredths: 100, Currency: "EUR"}}
+		if amount, ok := scalar.ParseAmount(second, ""); ok {
 			c.amounts["b"] = amount
 		}
 		if sum, known := c.total(allLines); known != want || known && sum.String() != "6.00 EUR" {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -18,7 +18,7 @@ func (c *caseFile) claimLines() []jcs.Value { return c.opening().Get("lines").Li
 
 // total adds up the selected lines of the claim. The second result is false if an amount is unavailable or the
 // currencies differ.
-func (c *caseFile) total(selected func(line int) bool) (sum money.Amount, known bool) {
+func (c *caseFile) total(selected func(line int) bool) (sum scalar.Amount, known bool) {
 	for i, line := range c.claimLines() {
 		if !selected(i) {
 			continue
@@ -28,7 +28,7 @@ func (c *caseFile) total(selected func(line int) bool) (sum money.Amount, known 
 			sum, ok = sum.Add(amount)
 		}
 		if !ok {
-			return money.Amount{}, false
+			return scalar.Amount{}, false
 		}
 	}
 	return sum, !sum.IsZero()

@@ -6,8 +6,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -17,7 +17,7 @@ const paymentRequested = "warranty.payment_requested/1"
 
 // approved returns the approved sum. The sum is unknown after a partly successful appeal, because that decision does
 // not list the approved lines.
-func (c *caseFile) approved() (sum money.Amount, known bool) {
+func (c *caseFile) approved() (sum scalar.Amount, known bool) {
 	selected := allLines
 	for _, r := range c.records {
 		onAppeal := r.Type == "warranty.appeal_decided/1"
@@ -25,7 +25,7 @@ func (c *caseFile) approved() (sum money.Amount, known bool) {
 		case r.Type == claimStatus && r.Body.Get("status").Str == "partly":
 			selected = approvedLines(r.Body)
 		case onAppeal && r.Body.Get("outcome").Str == "partly":
-			return money.Amount{}, false
+			return scalar.Amount{}, false
 		case onAppeal && r.Body.Get("outcome").Str == "granted":
 			selected = allLines
 		}
@@ -40,14 +40,14 @@ func (c *caseFile) approvedFact() form.Fact {
 	return form.Fact{Tone: "warn", Text: i18n.M("claim.approved.unknown")}
 }
 
-func (c *caseFile) exceedsApproved(amount money.Amount) bool {
+func (c *caseFile) exceedsApproved(amount scalar.Amount) bool {
 	sum, known := c.approved()
 	return known && !amount.IsZero() && (amount.Currency != sum.Currency || amount.Hundredths > sum.Hundredths)
 }
 
 // amountFields returns the field for an invoiced or paid amount. If the amount exceeds the approved sum, it adds a
 // required confirmation field.
-func (c *caseFile) amountFields(initial money.Amount) []form.Field {
+func (c *caseFile) amountFields(initial scalar.Amount) []form.Field {
 	fields := []form.Field{
 		{Name: "amount", Kind: form.Money, Label: i18n.M("case.amount"), Value: c.printer.Money(initial), Required: true},
 	}
@@ -58,7 +58,7 @@ func (c *caseFile) amountFields(initial money.Amount) []form.Field {
 	return fields
 }
 
-func committedAmount(amount money.Amount) []submit.Amount {
+func committedAmount(amount scalar.Amount) []submit.Amount {
 	return []submit.Amount{{Field: "amount", Value: amount.String(), Line: submit.NoLine}}
 }
 
@@ -131,7 +131,7 @@ func (c *caseFile) recordPayment(steps []cases.Possible) *action {
 }
 
 // amountWithinLimit parses an amount to be paid or credited, and checks it against the user's approval limit.
-func (c *caseFile) amountWithinLimit(in input) (money.Amount, form.Errors) {
+func (c *caseFile) amountWithinLimit(in input) (scalar.Amount, form.Errors) {
 	amount, errs := in.amount("amount", c.currency)
 	if errs != nil {
 		return amount, errs

@@ -8,9 +8,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -71,10 +71,10 @@ func (in input) reasons() (jcs.Field, form.Errors) {
 }
 
 // amount parses a claimed or paid sum. It rejects a negative sum.
-func (in input) amount(name, currency string) (money.Amount, form.Errors) {
-	amount, ok := money.ParseTyped(in.text(name), currency)
+func (in input) amount(name, currency string) (scalar.Amount, form.Errors) {
+	amount, ok := scalar.ParseAmount(in.text(name), currency)
 	if !ok || amount.Hundredths < 0 {
-		return money.Amount{}, form.Errors{name: i18n.M("form.invalid_amount")}
+		return scalar.Amount{}, form.Errors{name: i18n.M("form.invalid_amount")}
 	}
 	return amount, nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
@@ -180,5 +179,5 @@ func (s *Service) actor(ctx context.Context, by authz.Principal) *cases.Actor {
 }
 
 func (s *Service) currency(ctx context.Context) string {
-	return money.CurrencyOf(s.cfg.Log.Host(ctx).Country)
+	return i18n.CurrencyOf(s.cfg.Log.Host(ctx).Country)
 }

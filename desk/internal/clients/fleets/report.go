@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -18,8 +18,8 @@ import (
 type Report struct {
 	Filter
 	Now       time.Time
-	Priced    bool         // the user may see amounts
-	DailyCost money.Amount // cost of downtime per vehicle and day, as set by the company; may be zero
+	Priced    bool          // the user may see amounts
+	DailyCost scalar.Amount // cost of downtime per vehicle and day, as set by the company; may be zero
 	Choices   Choices
 
 	Total                         Totals
@@ -61,9 +61,9 @@ type Alert struct {
 }
 
 // DowntimeCost returns the cost of the given days of downtime, at the daily rate that the company has set.
-func (r *Report) DowntimeCost(days float64) money.Amount {
+func (r *Report) DowntimeCost(days float64) scalar.Amount {
 	cost := math.Round(float64(r.DailyCost.Hundredths) * days)
-	return money.Amount{Hundredths: int64(cost), Currency: r.DailyCost.Currency}
+	return scalar.Amount{Hundredths: int64(cost), Currency: r.DailyCost.Currency}
 }
 
 func selects(filter, value string) bool { return filter == "" || filter == value }
@@ -85,7 +85,7 @@ func (r *Report) build(fleet []*Vehicle) {
 	for workshop := range r.Workshops {
 		r.Choices.Workshops[workshop] = true
 	}
-	slices.SortFunc(r.Total.Cost, func(a, b money.Amount) int { return strings.Compare(a.Currency, b.Currency) })
+	slices.SortFunc(r.Total.Cost, func(a, b scalar.Amount) int { return strings.Compare(a.Currency, b.Currency) })
 	slices.SortStableFunc(r.InWorkshop, func(a, b Stay) int { return a.From.Compare(b.From) })
 	slices.SortStableFunc(r.Due, byUrgency)
 	slices.SortStableFunc(r.Cover, byUrgency)

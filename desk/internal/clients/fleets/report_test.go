@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
@@ -14,7 +14,7 @@ func TestCostPerKMLeavesOutUnmeasuredVehicles(t *testing.T) {
 	now := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
 	readings := []forecast.Reading{{At: now.AddDate(0, 0, -200)}, {At: now, KM: 20_000}}
 	vehicle := func(verdict buyer.State, readings []forecast.Reading) *Vehicle {
-		lines := []vehiclefacts.Line{{Cost: money.Amount{Hundredths: 500_00, Currency: "EUR"}}, {Unpriced: true}}
+		lines := []vehiclefacts.Line{{Cost: scalar.Amount{Hundredths: 500_00, Currency: "EUR"}}, {Unpriced: true}}
 		return &Vehicle{Facts: &vehiclefacts.Facts{Verdict: verdict, Readings: readings, Visits: []vehiclefacts.Visit{
 			{At: now.AddDate(0, 0, -100), Lines: lines}, {At: now, Lines: lines},
 		}}}

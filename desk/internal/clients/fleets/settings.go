@@ -13,8 +13,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const (
@@ -25,8 +25,8 @@ const (
 // Settings holds a company's fleet settings. Setting an amount to zero disables the corresponding feature.
 type Settings struct {
 	Revision      int64
-	ApprovalLimit money.Amount // estimates up to this total, including VAT, are approved automatically
-	DowntimeCost  money.Amount // per vehicle and day
+	ApprovalLimit scalar.Amount // estimates up to this total, including VAT, are approved automatically
+	DowntimeCost  scalar.Amount // per vehicle and day
 }
 
 func loadSettings(tx *store.Tx, client int64) (s Settings, err error) {
@@ -49,14 +49,14 @@ func (s *Service) Settings(ctx context.Context, by authz.Principal) (Settings, e
 // ParseSettings parses the form fields "revision", "limit" and "downtime". Invalid input is reported as form.Errors.
 func ParseSettings(values url.Values, currency string) (Settings, error) {
 	errs := form.Errors{}
-	parse := func(field string) money.Amount {
-		amount, ok := money.ParseTyped(values.Get(field), currency)
+	parse := func(field string) scalar.Amount {
+		amount, ok := scalar.ParseAmount(values.Get(field), currency)
 		valid := ok && amount.Hundredths >= 0 && amount.Hundredths <= maxHundredths
 		if !valid && strings.TrimSpace(values.Get(field)) != "" {
 			errs[field] = i18n.M("form.invalid_amount")
 		}
 		if amount.Hundredths == 0 {
-			return money.Amount{}
+			return scalar.Amount{}
 		}
 		return amount
 	}

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Costs holds one sum per currency.
-type Costs []money.Amount
+type Costs []scalar.Amount
 
-func (c *Costs) add(amount money.Amount) {
+func (c *Costs) add(amount scalar.Amount) {
 	for i := range *c {
 		if (*c)[i].Currency == amount.Currency {
 			(*c)[i].Hundredths += amount.Hundredths
@@ -25,13 +25,13 @@ func (c *Costs) add(amount money.Amount) {
 }
 
 // In returns the sum in one currency, or the zero value if there is none.
-func (c Costs) In(currency string) money.Amount {
+func (c Costs) In(currency string) scalar.Amount {
 	for _, sum := range c {
 		if sum.Currency == currency {
 			return sum
 		}
 	}
-	return money.Amount{}
+	return scalar.Amount{}
 }
 
 // Totals holds the totals for one vehicle, a group of vehicles or the whole fleet.

@@ -12,10 +12,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const maxSource = 120 // characters
@@ -34,7 +34,7 @@ func (f *PriceFile) normalise(now time.Time) error {
 	if month, err := time.Parse(monthLayout, f.Month); err != nil || month.After(now) {
 		errs["month"] = i18n.M("market.month.invalid")
 	}
-	if amount, ok := money.Parse("1.00 " + strings.ToUpper(f.Currency)); ok {
+	if amount, ok := scalar.ParseAmount("1.00 "+strings.ToUpper(f.Currency), ""); ok {
 		f.Currency = amount.Currency
 	} else {
 		errs["currency"] = i18n.M("market.currency.invalid")

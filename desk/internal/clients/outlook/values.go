@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
@@ -32,7 +32,7 @@ type Engine struct {
 // Value is the estimated market value at the end of a month. For the current month, it is the value today.
 type Value struct {
 	At       time.Time
-	Price    forecast.Range[money.Amount]
+	Price    forecast.Range[scalar.Amount]
 	File     PriceFile
 	Listings int // number of listings for the vehicle's model
 }
@@ -85,11 +85,11 @@ func valueAt(tx *store.Tx, facts *vehiclefacts.Facts, engine Engine, at time.Tim
 		Year: float64(facts.Year) - startOfMonth(at).Sub(listed).Hours()/24/365, KM: km,
 		Fuel: strings.TrimPrefix(facts.Fuel, "plugin_"), Litres: engine.Litres, Gearbox: engine.Gearbox,
 	})
-	round := func(units float64) money.Amount { // to the nearest 50, to avoid false precision
-		return money.Amount{Hundredths: int64(math.Round(units/50)) * 50_00, Currency: v.File.Currency}
+	round := func(units float64) scalar.Amount { // to the nearest 50, to avoid false precision
+		return scalar.Amount{Hundredths: int64(math.Round(units/50)) * 50_00, Currency: v.File.Currency}
 	}
 	v.At, v.Listings = at, model.Listings
-	v.Price = forecast.Range[money.Amount]{Low: round(price.Low), Likely: round(price.Likely), High: round(price.High)}
+	v.Price = forecast.Range[scalar.Amount]{Low: round(price.Low), Likely: round(price.Likely), High: round(price.High)}
 	return v, ok, nil
 }
 

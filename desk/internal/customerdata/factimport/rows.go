@@ -14,9 +14,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/identity"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Row is one fact or decision as the function wrote it.
@@ -84,7 +84,7 @@ func parseRows(kind string, rows []Row, c conventions) ([]entry, error) {
 func parseRow(kind string, values map[string]string, c conventions) (e entry, errs form.Errors) {
 	e, errs = entry{ID: values["id"], Fields: map[string]string{}}, form.Errors{"id": checkID(values["id"])}
 	if currency := values["currency"]; currency != "" {
-		if _, ok := money.Parse("0 " + currency); !ok {
+		if _, ok := scalar.ParseAmount("0 "+currency, ""); !ok {
 			errs["currency"] = i18n.M("parts.error.example", "example", "EUR")
 			return e, errs
 		}

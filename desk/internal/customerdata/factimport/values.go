@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Length limits, in characters.
@@ -72,7 +72,7 @@ func (c conventions) parse(field, text string) (value string, problem i18n.Messa
 		}
 		return strconv.FormatInt(n, 10), problem
 	case facts.Amount:
-		amount, _ := money.ParseTyped(text, c.currency)
+		amount, _ := scalar.ParseAmount(text, c.currency)
 		if amount.Currency == "" {
 			return "", i18n.M("parts.error.example", "example", "312.40 EUR")
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const maxTextLength = 2000 // characters
@@ -85,7 +85,7 @@ func (t Type) accepts(value string) bool {
 		_, err := time.Parse(time.DateOnly, value)
 		return err == nil
 	case Amount:
-		amount, _ := money.ParseTyped(value, "")
+		amount, _ := scalar.ParseAmount(value, "")
 		return amount.Currency != "" && amount.String() == value
 	case VIN:
 		vin, err := authz.VehicleID(value)

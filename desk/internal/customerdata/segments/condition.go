@@ -10,7 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const (
@@ -104,7 +104,7 @@ func (c Condition) checkValue() i18n.Message {
 	case t == facts.Day && !isDay(c.Value):
 		return i18n.M("segments.error.day")
 	case t == facts.Amount:
-		if amount, ok := money.ParseTyped(c.Value, ""); !ok || amount.Currency == "" {
+		if amount, ok := scalar.ParseAmount(c.Value, ""); !ok || amount.Currency == "" {
 			return i18n.M("segments.error.amount")
 		}
 	}
@@ -151,7 +151,7 @@ func (q *query) test(c Condition) string {
 	case t == facts.Number:
 		return `CAST(` + field + ` AS INTEGER)` + comparisons[c.Operator] + q.bind(number)
 	case t == facts.Amount:
-		amount, _ := money.ParseTyped(c.Value, "")
+		amount, _ := scalar.ParseAmount(c.Value, "")
 		return `round(100 * CAST(` + field + ` AS REAL))` + comparisons[c.Operator] + q.bind(amount.Hundredths) +
 			` AND ` + field + ` GLOB ` + q.bind("* "+globPattern(amount.Currency))
 	case c.Operator == Contains:

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // minAdministrators is the minimum number of administrators. With two, one can reset the other's account after a
@@ -72,7 +72,7 @@ func (in Access) applyTo(
 		errs["role"] = i18n.M("auth.role.invalid")
 	}
 	if strings.TrimSpace(in.Limit) != "" {
-		limit, ok := money.ParseTyped(in.Limit, currency)
+		limit, ok := scalar.ParseAmount(in.Limit, currency)
 		if !ok || limit.Hundredths < 0 {
 			errs["limit"] = i18n.M("form.invalid_amount")
 		}
@@ -98,7 +98,7 @@ func (in Access) applyTo(
 }
 
 func (a Admin) currency(ctx context.Context) string {
-	return money.CurrencyOf(a.service.cfg.Directory.Host(ctx).Country)
+	return i18n.CurrencyOf(a.service.cfg.Directory.Host(ctx).Country)
 }
 
 // Invite returns the URL at which a new user creates an account. Invalid input is reported as form.Errors.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func TestUnknownRoleIsDeniedEverything(t *testing.T) {
@@ -41,9 +41,9 @@ func TestCustomerScope(t *testing.T) {
 }
 
 func TestApprovalLimit(t *testing.T) {
-	limited := Principal{Limit: &money.Amount{Hundredths: 50000, Currency: "EUR"}}
+	limited := Principal{Limit: &scalar.Amount{Hundredths: 50000, Currency: "EUR"}}
 	for text, allowed := range map[string]bool{"500.00 EUR": true, "500.01 EUR": false, "1.00 GBP": false} {
-		amount, _ := money.Parse(text)
+		amount, _ := scalar.ParseAmount(text, "")
 		if err := limited.CheckApproval(amount, true); (err == nil) != allowed {
 			t.Errorf("approving %s: %v", text, err)
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // ErrForbidden is returned when a permission or scope check fails.
@@ -18,7 +18,7 @@ type Principal struct {
 	Account int64 // account number, which appears on the log as the actor
 	Name    string
 	Role    Role
-	Limit   *money.Amount // largest amount that the user may approve; nil for no limit
+	Limit   *scalar.Amount // largest amount that the user may approve; nil for no limit
 	// Vehicles maps the ID of each of a customer's vehicles to the time at which it was assigned to the customer.
 	Vehicles map[string]time.Time
 
@@ -72,7 +72,7 @@ func (p Principal) CanSubmit(recordType string) bool {
 // CheckApproval returns an *i18n.Error if an amount exceeds the user's approval limit. The second argument must be
 // false if part of the total has not been disclosed to this desk. Only a user without a limit may approve such a
 // total.
-func (p Principal) CheckApproval(amount money.Amount, known bool) error {
+func (p Principal) CheckApproval(amount scalar.Amount, known bool) error {
 	var reason i18n.Message
 	switch {
 	case p.Limit == nil:

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Message arguments that select how a time is printed.
@@ -56,8 +56,8 @@ func (p *Printer) Decimal(value float64, places int) string {
 
 // Money formats an amount with its ISO currency code, as in 1,312.40 EUR or 1.312,40 EUR. It avoids currency
 // symbols, because they can be ambiguous for members in different countries. The result can be parsed with
-// money.ParseTyped. The zero value prints as an empty string.
-func (p *Printer) Money(amount money.Amount) string {
+// scalar.ParseAmount. The zero value prints as an empty string.
+func (p *Printer) Money(amount scalar.Amount) string {
 	if amount.IsZero() {
 		return ""
 	}

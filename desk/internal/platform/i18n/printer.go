@@ -7,7 +7,7 @@ import (
 
 	goi18n "github.com/nicksnyder/go-i18n/v2/i18n"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Printer renders messages and values in one language and time zone. It is safe for concurrent use.
@@ -55,7 +55,7 @@ func (p *Printer) Text(m Message) string {
 	return text
 }
 
-// Format renders a message argument: a string, an integer, a money.Amount, a Message, a list of strings or messages,
+// Format renders a message argument: a string, an integer, a scalar.Amount, a Message, a list of strings or messages,
 // a time.Time, a Date or a Day. Integers are printed with digit grouping, so pass years and IDs as strings.
 func (p *Printer) Format(value any) string {
 	switch v := value.(type) {
@@ -69,9 +69,9 @@ func (p *Printer) Format(value any) string {
 		return p.Number(int64(v))
 	case Hundredths:
 		return p.Decimal(float64(v)/100, -1)
-	case money.Amount:
+	case scalar.Amount:
 		return p.Money(v)
-	case *money.Amount:
+	case *scalar.Amount:
 		return p.Money(*v)
 	case Message:
 		return p.Text(v)

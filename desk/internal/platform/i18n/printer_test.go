@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func TestLocalFormats(t *testing.T) {
@@ -17,7 +17,7 @@ func TestLocalFormats(t *testing.T) {
 	}{
 		{84210, [4]string{"84,210", "84\u202f210", "84.210", "84.210"}},
 		{
-			money.Amount{Hundredths: -131240, Currency: "EUR"},
+			scalar.Amount{Hundredths: -131240, Currency: "EUR"},
 			[4]string{"-1,312.40 EUR", "-1\u202f312,40 EUR", "-1.312,40 EUR", "-1.312,40 EUR"},
 		},
 		{Date(moment), [4]string{"1 March 2026", "1er mars 2026", "1. März 2026", "1 marzo 2026"}},
@@ -48,8 +48,8 @@ func FuzzPrintedNumbersReadBack(f *testing.F) {
 			if got := Ungroup(p.Number(n)); got != strconv.FormatInt(n, 10) {
 				t.Errorf("%q reads back as %s", p.Number(n), got)
 			}
-			amount := money.Amount{Hundredths: n, Currency: "GBP"}
-			if got, _ := money.ParseTyped(p.Money(amount), "EUR"); got != amount {
+			amount := scalar.Amount{Hundredths: n, Currency: "GBP"}
+			if got, _ := scalar.ParseAmount(p.Money(amount), "EUR"); got != amount {
 				t.Errorf("%q reads back as %v", p.Money(amount), got)
 			}
 		}

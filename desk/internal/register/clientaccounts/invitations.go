@@ -7,7 +7,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/node/client"
@@ -36,7 +35,7 @@ func (s *Service) inviter(ctx context.Context, by authz.Principal, language i18n
 
 func (i inviter) invite(tx *store.Tx, id int64, person auth.Identity, access auth.Access) (Invitation, error) {
 	s := i.service
-	link, err := s.Auth.ForClient(i.by, id).InviteIn(tx, person, access, money.CurrencyOf(i.host.Country))
+	link, err := s.Auth.ForClient(i.by, id).InviteIn(tx, person, access, i18n.CurrencyOf(i.host.Country))
 	if err != nil {
 		return Invitation{}, err
 	}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
@@ -85,7 +85,7 @@ func (c *Collector) addPrices(
 		values[[2]string{opening.Record, opening.Commitment}] = opening.Value
 	}
 	for _, slot := range slots {
-		if amount, ok := money.Parse(values[[2]string{slot.recordID, slot.commitment}]); ok {
+		if amount, ok := scalar.ParseAmount(values[[2]string{slot.recordID, slot.commitment}], ""); ok {
 			slot.line.Cost, slot.line.Unpriced = amount, false
 		} else { // The price may not be uploaded yet. Retry after a delay that grows with the record's age.
 			wait = min(wait, max(priceRetry, 4*c.DB.Now().Sub(slot.logged)))

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -54,9 +54,9 @@ type Visit struct {
 
 // Line is one line of a visit.
 type Line struct {
-	Work     string       `json:"work"`
-	Cost     money.Amount `json:"cost,omitzero"`
-	Unpriced bool         `json:"unpriced,omitempty"` // the customer paid an amount that the desk does not know
+	Work     string        `json:"work"`
+	Cost     scalar.Amount `json:"cost,omitzero"`
+	Unpriced bool          `json:"unpriced,omitempty"` // the customer paid an amount that the desk does not know
 }
 
 // Cover is a warranty.

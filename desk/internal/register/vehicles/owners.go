@@ -8,9 +8,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -86,7 +86,7 @@ func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Ev
 	for i, event := range events {
 		for _, r := range event.disclosed() {
 			if !ofCurrentOwner(by, history, r) || slices.ContainsFunc(r.Body.Get("lines").List, paidByOthers) {
-				events[i].Cost, events[i].CostErased = money.Amount{}, false
+				events[i].Cost, events[i].CostErased = scalar.Amount{}, false
 			}
 		}
 	}

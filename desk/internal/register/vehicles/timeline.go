@@ -11,9 +11,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -42,7 +42,7 @@ type Timeline struct {
 type Event struct {
 	buyer.Event
 	Documents  []Document
-	Cost       money.Amount // zero if unknown, hidden from the user, or in several currencies
+	Cost       scalar.Amount // zero if unknown, hidden from the user, or in several currencies
 	CostErased bool
 
 	kind, year, day string
@@ -147,17 +147,17 @@ func addCosts(tx *store.Tx, events []Event) error {
 	return nil
 }
 
-func total(amounts []attachments.Amount) (sum money.Amount, erased bool) {
+func total(amounts []attachments.Amount) (sum scalar.Amount, erased bool) {
 	for _, amount := range amounts {
 		if amount.State == attachments.Erased {
-			return money.Amount{}, true
+			return scalar.Amount{}, true
 		}
-		parsed, ok := money.Parse(amount.Value)
+		parsed, ok := scalar.ParseAmount(amount.Value, "")
 		if ok {
 			sum, ok = sum.Add(parsed)
 		}
 		if !ok {
-			return money.Amount{}, false
+			return scalar.Amount{}, false
 		}
 	}
 	return sum, false

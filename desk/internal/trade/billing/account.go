@@ -6,10 +6,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const (
@@ -23,14 +23,14 @@ type Account struct {
 	Erased     bool // the customer has been erased, and only the accounting records remain
 	Seller     Seller
 	Terms      Terms
-	Balance    money.Amount // owed by the customer; negative if in credit
-	OpenOrders money.Amount // value of the orders not yet invoiced, including VAT
+	Balance    scalar.Amount // owed by the customer; negative if in credit
+	OpenOrders scalar.Amount // value of the orders not yet invoiced, including VAT
 }
 
 // Available returns the amount that the customer may still order, or the zero value if there is no limit.
-func (a Account) Available() money.Amount {
+func (a Account) Available() scalar.Amount {
 	if a.Terms.Limit == nil {
-		return money.Amount{}
+		return scalar.Amount{}
 	}
 	return a.Seller.Amount(max(*a.Terms.Limit-a.committed(), 0))
 }
@@ -84,7 +84,7 @@ func Parties(tx *store.Tx, customer int64) (seller, buyer ubl.Party, err error) 
 // Reserve counts the uninvoiced part of an order against the customer's spending limit. The amount excludes VAT and
 // replaces the order's previous reservation. An amount of zero releases the reservation. An increase that would
 // exceed the limit is refused.
-func (s *Service) Reserve(tx *store.Tx, customer int64, source string, net money.Amount) error {
+func (s *Service) Reserve(tx *store.Tx, customer int64, source string, net scalar.Amount) error {
 	if !inRange(net.Hundredths) {
 		return errTooLarge
 	}

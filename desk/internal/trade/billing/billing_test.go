@@ -13,7 +13,6 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
@@ -22,6 +21,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl/ubltest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 var admin = authz.Principal{Account: 1, Role: authz.Administrator}
@@ -197,7 +197,7 @@ func TestSpendingLimitCountsOpenOrders(t *testing.T) {
 	f := newFixture(t)
 	reserve := func(source string, net int64) error {
 		return f.DB.Update(t.Context(), func(tx *store.Tx) error {
-			return f.Reserve(tx, 1, source, money.Amount{Hundredths: net, Currency: "EUR"})
+			return f.Reserve(tx, 1, source, scalar.Amount{Hundredths: net, Currency: "EUR"})
 		})
 	}
 	f.must(f.changeTerms(admin, func(terms *billing.Terms) { terms.Limit = new(int64(1200_00)) }))

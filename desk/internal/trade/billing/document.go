@@ -8,10 +8,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Line is a line item of an invoice or credit note.
@@ -49,7 +49,7 @@ type Content struct {
 }
 
 // Total returns the amount payable or credited.
-func (c Content) Total() money.Amount { return c.Seller.Amount(c.Net + c.VAT + c.Rounding) }
+func (c Content) Total() scalar.Amount { return c.Seller.Amount(c.Net + c.VAT + c.Rounding) }
 
 // Document is an invoice or a credit note.
 type Document struct {

@@ -5,15 +5,15 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
 	"github.com/milepost-log/milepost/internal/export"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Figure is a labelled amount below a document's lines.
 type Figure struct {
 	Label  i18n.Message
-	Amount money.Amount
+	Amount scalar.Amount
 }
 
 // Totals returns the summary shown below the document's lines, such as the net amount, VAT and total.

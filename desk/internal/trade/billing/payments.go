@@ -14,10 +14,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Payment holds the unvalidated fields of a payment from a form or an imported file. Invoice or Customer must be
@@ -62,7 +62,7 @@ func fieldError(field string, message i18n.Message) error { return form.Errors{f
 // validPayment is a payment that is ready to be posted.
 type validPayment struct {
 	Entry
-	paid    money.Amount
+	paid    scalar.Amount
 	invoice Document // zero if the payment is not for a particular invoice
 }
 
@@ -90,7 +90,7 @@ func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
 	}
 
 	errs := form.Errors{}
-	p.paid, _ = money.ParseTyped(in.Amount, a.Seller.Currency)
+	p.paid, _ = scalar.ParseAmount(in.Amount, a.Seller.Currency)
 	if p.Amount = -p.paid.Hundredths; p.Amount == 0 || !inRange(p.Amount) {
 		errs["amount"] = i18n.M("billing.bad_amount")
 	} else if p.paid.Currency != a.Seller.Currency {

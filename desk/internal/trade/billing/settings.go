@@ -18,9 +18,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/importer/zones"
 )
 
@@ -46,8 +46,8 @@ type Seller struct {
 }
 
 // Amount converts a number of hundredths to an amount in the seller's currency.
-func (s Seller) Amount(hundredths int64) money.Amount {
-	return money.Amount{Hundredths: hundredths, Currency: s.Currency}
+func (s Seller) Amount(hundredths int64) scalar.Amount {
+	return scalar.Amount{Hundredths: hundredths, Currency: s.Currency}
 }
 
 func (s Seller) localTime(t time.Time) time.Time {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // State is a stage of an order. Its values are stored.
@@ -135,12 +135,12 @@ func (o *Order) Number() string { return fmt.Sprintf("P-%d", o.ID) }
 func Path(id int64) string { return fmt.Sprintf("/parts/orders/%d", id) }
 
 // Amount converts a number of hundredths to an amount in the order's currency.
-func (o *Order) Amount(hundredths int64) money.Amount {
-	return money.Amount{Hundredths: hundredths, Currency: o.Currency}
+func (o *Order) Amount(hundredths int64) scalar.Amount {
+	return scalar.Amount{Hundredths: hundredths, Currency: o.Currency}
 }
 
 // Total returns the value of the order when it was placed, including the delivery fee.
-func (o *Order) Total() money.Amount {
+func (o *Order) Total() scalar.Amount {
 	total := o.Fee
 	for _, l := range o.Lines {
 		total += l.Quantity * l.Price

@@ -11,7 +11,6 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
@@ -19,6 +18,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl/ubltest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -112,7 +113,7 @@ func TestApproval(t *testing.T) {
 	f.equal("awaiting_approval confirmed", o.State, f.order(buyer, draftOf("pad1", 1)).State)
 
 	junior, promoted := manager, buyer
-	junior.Limit, promoted.Role = &money.Amount{Hundredths: 60_00, Currency: "EUR"}, authz.ClientAdministrator
+	junior.Limit, promoted.Role = &scalar.Amount{Hundredths: 60_00, Currency: "EUR"}, authz.ClientAdministrator
 	f.refused(f.apply(supplier, o, Ship, 2), "not possible")
 	f.refused(f.apply(supplier, o, Approve), "permission")
 	f.refused(f.apply(promoted, o, Approve), "permission")

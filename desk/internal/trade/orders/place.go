@@ -12,9 +12,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Item is a requested quantity of a part.
@@ -277,7 +277,7 @@ func (op operation) conclude(o *Order, expectedTotal *int64) error {
 	return op.reserveCredit(o, total)
 }
 
-func (op operation) reserveCredit(o *Order, net money.Amount) error {
+func (op operation) reserveCredit(o *Order, net scalar.Amount) error {
 	if o.Client == 0 {
 		return nil
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Method is a way of delivering an order. Its values are stored.
@@ -126,7 +126,7 @@ func (op operation) withRoleLimit(currency string) (authz.Principal, error) {
 	user := op.by
 	limits, err := limitsOf(op.tx, user.Client)
 	if limit, ok := limits[user.Role]; ok && user.Limit == nil {
-		user.Limit = &money.Amount{Hundredths: limit, Currency: currency}
+		user.Limit = &scalar.Amount{Hundredths: limit, Currency: currency}
 	}
 	return user, err
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -170,7 +170,7 @@ var (
 )
 
 func parsePart(row Row, currency string) (Part, error) {
-	price, priceOK := money.ParseTyped(row.Get("price"), currency)
+	price, priceOK := scalar.ParseAmount(row.Get("price"), currency)
 	fits, fitsOK := parseFitments(row.Get("fits"))
 	oversized, oversizedOK := truthValues[strings.ToLower(row.Get("oversized"))]
 	lead, leadErr := strconv.ParseInt(cmp.Or(row.Get("lead_days"), defaultLeadDays), 10, 64)

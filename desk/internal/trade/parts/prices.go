@@ -12,9 +12,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // fullRate represents 100%. Discounts are stored in hundredths of a per cent.
@@ -30,7 +30,7 @@ type Offer struct {
 	Part
 	ID       int64
 	Discount int64 // hundredths of a per cent
-	Net      money.Amount
+	Net      scalar.Amount
 	Stock    []stock.Level
 }
 
@@ -71,7 +71,7 @@ func (v Version) offerByID(tx *store.Tx, client, id int64) (Offer, error) {
 		return Offer{}, err
 	}
 	o.Unit = cmp.Or(o.Unit, Piece)
-	o.Net = money.Amount{Hundredths: (o.Price*(fullRate-o.Discount) + fullRate/2) / fullRate, Currency: v.Currency}
+	o.Net = scalar.Amount{Hundredths: (o.Price*(fullRate-o.Discount) + fullRate/2) / fullRate, Currency: v.Currency}
 	o.Stock, err = stock.Levels(tx, id)
 	return o, err
 }

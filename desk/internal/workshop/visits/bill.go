@@ -8,8 +8,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // These limits are in hundredths. They also prevent the calculations from overflowing 64 bits.
@@ -23,14 +23,14 @@ const (
 // invalid, erased or hidden from the user.
 type Bill struct {
 	Items           []BillItem
-	Net, VAT, Gross money.Amount
+	Net, VAT, Gross scalar.Amount
 	VATRate         int64 // hundredths of a percent
 }
 
 // BillItem is a priced line that the customer pays for.
 type BillItem struct {
 	Description string
-	Net         money.Amount // parts and labour
+	Net         scalar.Amount // parts and labour
 }
 
 // Bill adds up the lines that the customer pays for. VAT is calculated on the sum, so it is rounded only once.
@@ -61,11 +61,11 @@ func (in Input) Bill() (bill Bill) {
 func (b Bill) Percent() i18n.Hundredths { return i18n.Hundredths(b.VATRate) }
 
 // Total adds up the lines of all payers, before VAT. It is zero if a price is erased or the currencies differ.
-func (in Input) Total() (total money.Amount) {
+func (in Input) Total() (total scalar.Amount) {
 	for _, line := range in.PricedLines() {
 		sum, ok := total.Add(line.Amount())
 		if !ok || line.PriceErased {
-			return money.Amount{}
+			return scalar.Amount{}
 		}
 		total = sum
 	}
@@ -85,7 +85,7 @@ func (in Input) PricedLines() []Line {
 }
 
 // priceOf returns the price entered for a line, plus the cost of its labour at the order's hourly rate.
-func (in Input) priceOf(line Line) (money.Amount, bool) {
+func (in Input) priceOf(line Line) (scalar.Amount, bool) {
 	price, ok := in.parsePrice(line.Price)
 	hours, _ := parseHundredths(line.Hours, maxHours)
 	if !ok || hours == 0 {
@@ -96,10 +96,10 @@ func (in Input) priceOf(line Line) (money.Amount, bool) {
 }
 
 // parsePrice reads an optional amount.
-func (in Input) parsePrice(typed string) (money.Amount, bool) {
-	price, ok := money.ParseTyped(typed, in.Currency)
+func (in Input) parsePrice(typed string) (scalar.Amount, bool) {
+	price, ok := scalar.ParseAmount(typed, in.Currency)
 	if !ok || max(price.Hundredths, -price.Hundredths) > maxPrice {
-		return money.Amount{}, typed == ""
+		return scalar.Amount{}, typed == ""
 	}
 	return price, true
 }
@@ -124,7 +124,7 @@ func (in Input) validatePrices() form.Errors {
 }
 
 // scale multiplies an amount by a fraction, and rounds halves away from zero.
-func scale(amount money.Amount, numerator, denominator int64) money.Amount {
+func scale(amount scalar.Amount, numerator, denominator int64) scalar.Amount {
 	product, half := amount.Hundredths*numerator, denominator/2
 	if product < 0 {
 		half = -half

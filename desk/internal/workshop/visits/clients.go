@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // The functions in this file serve other services. They run in the caller's transaction, and the caller authorises
@@ -95,9 +95,9 @@ func checkAppointment(day string, now time.Time) i18n.Message {
 
 // Decision is the customer's response to an estimate. It is deleted when the order is closed.
 type Decision struct {
-	Approved bool         `json:"approved,omitempty"`
-	Gross    money.Amount `json:"gross,omitzero"` // zero if there is no response
-	Revision int64        `json:"revision,omitempty"`
+	Approved bool          `json:"approved,omitempty"`
+	Gross    scalar.Amount `json:"gross,omitzero"` // zero if there is no response
+	Revision int64         `json:"revision,omitempty"`
 }
 
 // DecideEstimate approves or declines the estimate of the given revision. It fails with desk_conflict if the order has
@@ -136,8 +136,8 @@ func (s *Service) advanceForClient(tx *store.Tx, v *Visit, next Progress) error 
 // DeliveredPart is a part that has been delivered for use in a repair order.
 type DeliveredPart struct {
 	Number, Description string
-	Quantity100         int64        // quantity multiplied by 100
-	Price               money.Amount // for the whole quantity, before VAT; zero if it is charged elsewhere
+	Quantity100         int64         // quantity multiplied by 100
+	Price               scalar.Amount // for the whole quantity, before VAT; zero if it is charged elsewhere
 }
 
 // ErrNotEditable reports that a repair order is closed or has no room for another line.

@@ -9,9 +9,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Intent selects what Service.Save does with an edit. An unknown value acts like CheckIn.
@@ -229,7 +229,7 @@ func sameLine(a, b Line, currency string) bool {
 		a.Price, b.Price, a.PriceErased, b.PriceErased = "", "", false, false
 	}
 	for _, line := range []*Line{&a, &b} {
-		if amount, ok := money.ParseTyped(line.Price, currency); ok {
+		if amount, ok := scalar.ParseAmount(line.Price, currency); ok {
 			line.Price = amount.String()
 		}
 	}

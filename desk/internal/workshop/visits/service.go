@@ -11,11 +11,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Service manages visits. All fields but OnProgress are required.
@@ -69,7 +69,7 @@ func (s *Service) defaultUnit(ctx context.Context) string {
 }
 
 func (s *Service) currency(ctx context.Context) string {
-	return money.CurrencyOf(s.Log.Host(ctx).Country)
+	return i18n.CurrencyOf(s.Log.Host(ctx).Country)
 }
 
 // NewEditor returns a value for Edit.Editor.
@@ -96,7 +96,7 @@ func (v *Visit) redact(by authz.Principal) *Visit {
 		v.Contact = Contact{}
 	}
 	if !by.Can(authz.ViewPrices) {
-		v.Rate, v.Decision.Gross = "", money.Amount{}
+		v.Rate, v.Decision.Gross = "", scalar.Amount{}
 		for i := range v.Lines {
 			v.Lines[i].Price, v.Lines[i].PriceErased = "", false
 		}

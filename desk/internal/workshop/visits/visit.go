@@ -7,8 +7,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // State specifies how much of a visit is signed. Its values are stored.
@@ -100,8 +100,8 @@ func (l Line) Labour() i18n.Hundredths {
 }
 
 // Amount returns the price of a line from Input.PricedLines, or the zero amount.
-func (l Line) Amount() money.Amount {
-	amount, _ := money.Parse(l.Price)
+func (l Line) Amount() scalar.Amount {
+	amount, _ := scalar.ParseAmount(l.Price, "")
 	return amount
 }
 

@@ -10,10 +10,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func partyFields(p ubl.Party) []form.Field {
@@ -36,7 +36,7 @@ func postedParty(posted url.Values) ubl.Party {
 
 // hundredths parses an amount or percentage. For invalid text it returns -1, which every service rejects.
 func hundredths(text, currency string) int64 {
-	amount, ok := money.ParseTyped(text, currency)
+	amount, ok := scalar.ParseAmount(text, currency)
 	if !ok || amount.Currency != currency {
 		return -1
 	}
@@ -107,7 +107,7 @@ func postedTerms(posted url.Values, currency string) billing.Terms {
 	return terms
 }
 
-func (p Pages) paymentSpec(r *ui.Request, owed money.Amount) form.Spec {
+func (p Pages) paymentSpec(r *ui.Request, owed scalar.Amount) form.Spec {
 	amount := form.Field{
 		Name: "amount", Kind: form.Money, Label: i18n.M("billing.amount"), Help: i18n.M("billing.amount.help"),
 		Required: true,

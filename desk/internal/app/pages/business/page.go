@@ -8,9 +8,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // formPage is a page whose forms are posted to the page's own URL.
@@ -91,6 +91,6 @@ func newTable(pager ui.Pager, labels ...i18n.Message) ui.Table {
 	return list
 }
 
-func moneyCell(amount money.Amount) ui.Cell { return ui.Cell{Text: i18n.Value(amount)} }
+func moneyCell(amount scalar.Amount) ui.Cell { return ui.Cell{Text: i18n.Value(amount)} }
 
 func dayCell(day string) ui.Cell { return ui.Cell{Text: i18n.Value(i18n.Day(day))} }

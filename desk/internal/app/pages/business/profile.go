@@ -8,9 +8,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/profiles"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func profilePath(customer int64) string { return fmt.Sprint("/profiles/", customer) }
@@ -90,7 +90,7 @@ func fieldValue(field, value string) i18n.Message {
 	case facts.Number:
 		return i18n.Value(wholeNumber(value))
 	case facts.Amount:
-		amount, _ := money.Parse(value)
+		amount, _ := scalar.ParseAmount(value, "")
 		return i18n.Value(amount)
 	}
 	return i18n.Raw(value)

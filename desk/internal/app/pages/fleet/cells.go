@@ -5,10 +5,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/export"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // cell holds a value's display text. For values other than text, it also holds the value to export to a spreadsheet.
@@ -25,7 +25,7 @@ func countCell(n int) cell { return cell{ui.Cell{Text: i18n.Value(n)}, export.In
 
 func dayCell(day string) cell { return cell{ui.Cell{Text: i18n.Value(i18n.Day(day))}, export.Day(day)} }
 
-func moneyCell(amount money.Amount) cell {
+func moneyCell(amount scalar.Amount) cell {
 	return cell{ui.Cell{Text: i18n.Value(amount)}, export.Hundredths(amount.Hundredths)}
 }
 

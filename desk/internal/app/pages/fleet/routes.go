@@ -14,7 +14,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
@@ -107,7 +106,7 @@ func pathVIN(r *ui.Request) (string, error) {
 }
 
 func (p Pages) currency(r *ui.Request) string {
-	return money.CurrencyOf(p.Log.Host(r.Context()).Country)
+	return i18n.CurrencyOf(p.Log.Host(r.Context()).Country)
 }
 
 // headings returns table headings from the messages "fleet.column." + name.

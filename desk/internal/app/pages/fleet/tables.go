@@ -8,11 +8,11 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
@@ -178,7 +178,7 @@ func (l layout) rateCells(totals *fleets.Totals) []cell {
 	var rates fleets.Costs
 	for _, sum := range totals.Cost {
 		if rate, ok := totals.PerKM(sum.Currency); ok {
-			rates = append(rates, money.Amount{Hundredths: int64(math.Round(rate * 1000 * 100)), Currency: sum.Currency})
+			rates = append(rates, scalar.Amount{Hundredths: int64(math.Round(rate * 1000 * 100)), Currency: sum.Currency})
 		}
 	}
 	return l.costCells(rates)

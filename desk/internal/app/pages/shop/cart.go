@@ -8,9 +8,9 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const cartPath = "/parts/cart"
@@ -69,7 +69,7 @@ func cartContents(cart orders.Cart) section {
 		case offer.ID == 0:
 			supply = ui.Cell{Tone: "bad", Text: i18n.M("parts.error.unknown", "number", item.Number)}
 		case *item.Price != offer.Net.Hundredths:
-			before := money.Amount{Hundredths: *item.Price, Currency: offer.Net.Currency}
+			before := scalar.Amount{Hundredths: *item.Price, Currency: offer.Net.Currency}
 			price.Tone, price.Detail = "warn", i18n.M("parts.previously", "price", before)
 			contents.Forms = []*form.View{accept}
 		}

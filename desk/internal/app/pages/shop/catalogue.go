@@ -10,10 +10,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func (p Pages) search(r *ui.Request, v *view) error {
@@ -129,7 +129,7 @@ func (p Pages) part(r *ui.Request, v *view) error {
 
 	prices := newTable("date", "list_price", "version")
 	for _, price := range part.Prices {
-		amount := money.Amount{Hundredths: price.Hundredths, Currency: part.Net.Currency}
+		amount := scalar.Amount{Hundredths: price.Hundredths, Currency: part.Net.Currency}
 		addRow(&prices, ui.DateCell(price.Since), valueCell(amount), valueCell(price.Version))
 	}
 	v.add(section{Title: label("price_history"), Table: prices})

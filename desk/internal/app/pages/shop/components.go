@@ -12,10 +12,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // label returns a message from parts.toml that has no arguments.
@@ -23,7 +23,7 @@ func label(name string) i18n.Message { return i18n.M("parts." + name) }
 
 func link(text i18n.Message, target string) ui.Cell { return ui.Cell{Text: text, URL: target} }
 
-func valueCell[T int64 | money.Amount | i18n.Day | time.Time](value T) ui.Cell {
+func valueCell[T int64 | scalar.Amount | i18n.Day | time.Time](value T) ui.Cell {
 	return ui.Cell{Text: i18n.Value(value)}
 }
 
@@ -156,7 +156,7 @@ func (in input) numbers(name string) (all []int64) {
 
 func (in input) hundredths(name, currency string) int64 {
 	currency = cmp.Or(currency, "EUR") // the parser needs a currency, but it does not affect the number
-	amount, ok := money.ParseTyped(strings.TrimSuffix(in.text(name), "%"), currency)
+	amount, ok := scalar.ParseAmount(strings.TrimSuffix(in.text(name), "%"), currency)
 	if !ok || amount.Currency != currency {
 		return -1
 	}

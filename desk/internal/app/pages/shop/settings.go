@@ -8,10 +8,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/money"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/tokens"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 const (
@@ -58,7 +58,7 @@ func (p Pages) settings(r *ui.Request, v *view) error {
 	}
 	delivery := section{Title: label("method"), Table: newTable("method", "fee", "days")}
 	for _, t := range settings.Tariffs {
-		fee := money.Amount{Hundredths: t.Fee, Currency: settings.Currency}
+		fee := scalar.Amount{Hundredths: t.Fee, Currency: settings.Currency}
 		addRow(&delivery.Table, ui.Cell{Text: t.Method.Label()}, valueCell(fee), valueCell(t.Days))
 	}
 	if r.Principal.Can(authz.PriceParts) {
@@ -90,7 +90,7 @@ func limits(by authz.Principal, settings orders.Settings) section {
 	for _, role := range authz.CompanyRoles {
 		cell := ui.Cell{Text: label("no_limit")}
 		if limit, ok := settings.Limits[role]; ok {
-			cell = valueCell(money.Amount{Hundredths: limit, Currency: settings.Currency})
+			cell = valueCell(scalar.Amount{Hundredths: limit, Currency: settings.Currency})
 		}
 		addRow(&s.Table, ui.Cell{Text: role.Label()}, cell)
 		roles = append(roles, form.Option{Value: string(role), Label: role.Label()})

@@ -1,4 +1,4 @@
-package money
+package i18n
 
 import (
 	"golang.org/x/text/currency"
