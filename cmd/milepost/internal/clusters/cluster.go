@@ -32,7 +32,8 @@ func ClusterCommand() *cli.Command {
 				Flags: command.ClientFlags(command.OutFlag, command.GovernorKeyFlag), Action: clusterRules},
 			statusCommand(), upgradeCommand(), certificatesCommand(),
 			{
-				Name: "policy", Usage: "download the current trust policy from a node", Flags: command.ClientFlags(command.OutFlag),
+				Name: "policy", Usage: "download the current trust policy from a node",
+				Flags: command.ClientFlags(command.OutFlag),
 				Action: func(c *cli.Context) error {
 					s, err := command.Dial(c, false)
 					if err != nil {

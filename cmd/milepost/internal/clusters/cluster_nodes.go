@@ -58,7 +58,9 @@ func watchNode(c *cli.Context, typ string, follow func(*joining.Watch, context.C
 	if err != nil {
 		return err
 	}
-	w := &joining.Watch{Wait: c.Duration("wait"), Now: command.Now, Say: func(line string) { fmt.Fprintln(c.App.Writer, line) }}
+	w := &joining.Watch{Wait: c.Duration("wait"), Now: command.Now, Say: func(line string) {
+		fmt.Fprintln(c.App.Writer, line)
+	}}
 	if w.ID, w.Notes, err = nodeOrProposal(args, typ); err != nil {
 		return err
 	}

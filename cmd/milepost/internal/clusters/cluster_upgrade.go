@@ -82,7 +82,8 @@ func draftUpgrade(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := members.SaveProposal(c, path, &record.Proposal{Records: []*record.Proposed{draft}}, state); err != nil || path == "-" {
+	if err := members.SaveProposal(c, path, &record.Proposal{Records: []*record.Proposed{draft}}, state); err != nil ||
+		path == "-" {
 		return err
 	}
 	fmt.Fprintf(out, "Then any member runs: milepost member apply %s\n", path)

@@ -60,7 +60,10 @@ func changeVotes(c *cli.Context, change string) error {
 		return err
 	}
 	var a *client.VotesAnswer
-	if err := client.Again(c.Context, func() (err error) { a, err = s.Client.ChangeVotes(c.Context, change, id); return err }); err != nil {
+	if err := client.Again(c.Context, func() (err error) {
+		a, err = s.Client.ChangeVotes(c.Context, change, id)
+		return err
+	}); err != nil {
 		if client.IsOutage(err) {
 			return err
 		}

@@ -69,7 +69,9 @@ func chooseQuorum(c *cli.Context, cl *cluster.Cluster) (quorum string, err error
 			p.PrintLine("  %-8d %-24d %d", k, mayBeDown(cl, k), 2*k-nodes-1)
 		}
 	}
-	return p.Ask("quorum", "Quorum", strconv.Itoa(defaultQuorum(nodes)), func(text string) error { return setQuorum(cl, text) })
+	return p.Ask("quorum", "Quorum", strconv.Itoa(defaultQuorum(nodes)), func(text string) error {
+		return setQuorum(cl, text)
+	})
 }
 
 func setQuorum(cl *cluster.Cluster, text string) error {

@@ -27,7 +27,8 @@ func statusCommand() *cli.Command {
 			"or appends a line if the output is not a terminal. Without --as, the local node's key is used.\n" +
 			"For scripts, --check ignores --node and sets the exit status: 0 the log accepts records, 1 it does not,\n" +
 			"2 the check could not run, 3 the log accepts records but one more node failure could stop it.",
-		Flags: command.ClientFlags(command.JSONFlag, &cli.BoolFlag{Name: "watch", Usage: "refresh every second until interrupted"},
+		Flags: command.ClientFlags(command.JSONFlag,
+			&cli.BoolFlag{Name: "watch", Usage: "refresh every second until interrupted"},
 			&cli.BoolFlag{Name: "check", Usage: "report whether the log accepts records, as one line of output and as the exit status"}),
 		Action: func(c *cli.Context) error {
 			if _, err := command.Operands(c, 0, 0, "no arguments"); err != nil {

@@ -42,7 +42,8 @@ func TestDraftEnablesNewTypesAndPreservesOtherRules(t *testing.T) {
 			t.Errorf("the writers of %s are %q, want %q", name, got, want)
 		}
 	}
-	if steps := newUpgradePlan(proposal.EnabledTypes(drafted), 1, nil).Steps(); !slices.Equal(steps, []string{"Raise the feature level to 2."}) {
+	if steps := newUpgradePlan(proposal.EnabledTypes(drafted), 1, nil).Steps(); !slices.Equal(steps,
+		[]string{"Raise the feature level to 2."}) {
 		t.Errorf("after the new rules, the steps are %q", steps)
 	}
 	if steps := newUpgradePlan(proposal.EnabledTypes(drafted), verify.FeatureLevel, nil).Steps(); len(steps) > 0 {

@@ -35,7 +35,8 @@ func ClientFlags(more ...cli.Flag) []cli.Flag {
 var GovernorKeyFlag = &cli.StringFlag{Name: "key",
 	Usage: "connect with the governor's key in `FILE` instead of a member's TLS key"}
 
-var UnitFlag = &cli.StringFlag{Name: "unit", EnvVars: []string{"MILEPOST_UNIT"}, Usage: "show mileages in `UNIT`: km, mi or as-entered"}
+var UnitFlag = &cli.StringFlag{Name: "unit", EnvVars: []string{"MILEPOST_UNIT"},
+	Usage: "show mileages in `UNIT`: km, mi or as-entered"}
 
 // OwnNodeFlag selects the node to operate on, whereas NodeFlag selects a node to connect to.
 var OwnNodeFlag = &cli.StringFlag{Name: "node", EnvVars: []string{"MILEPOST_NODE"}, Usage: "the `ID` of the local node"}

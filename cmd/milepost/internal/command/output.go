@@ -36,8 +36,8 @@ func IsTerminal(stream any) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// ProgressBar returns a progress callback, which is nil unless stderr is a terminal. The caller must always call the second
-// result to remove the progress bar.
+// ProgressBar returns a progress callback, which is nil unless stderr is a terminal. The caller must always call
+// the second result to remove the progress bar.
 func ProgressBar(c *cli.Context) (progress func(doing string, done, total uint64), end func()) {
 	if !IsTerminal(c.App.ErrWriter) || c.Bool("json") {
 		return nil, func() {}
@@ -99,7 +99,8 @@ func Refusals(ans *client.SubmitAnswer) []*client.ErrorBody {
 
 // PrintEach prints a batch response, either as JSON or record by record. It prints rejections itself and passes the
 // other records to the callback. It returns an error if any record was rejected.
-func PrintEach(c *cli.Context, ans any, names []string, errs []*client.ErrorBody, refused string, good func(i int, name string)) error {
+func PrintEach(c *cli.Context, ans any, names []string, errs []*client.ErrorBody, refused string,
+	good func(i int, name string)) error {
 	asJSON := c.Bool("json")
 	if asJSON {
 		if err := json.NewEncoder(c.App.Writer).Encode(ans); err != nil {

@@ -121,7 +121,8 @@ func (s *Session) VerifyProof(c *cli.Context, data []byte, subject string) (*ver
 	}
 	rep := verify.Verify(data, verify.Options{Policy: policy, Subject: subject, Now: Now(), AllowWithheld: true})
 	if !rep.Verified {
-		return nil, fault.Refuse(fault.New(fault.Code(rep.Failure), "", fmt.Sprintf("the node at %s sent a file that does not verify", s.Client.Address)).Because(rep.Failure))
+		return nil, fault.Refuse(fault.New(fault.Code(rep.Failure), "",
+			fmt.Sprintf("the node at %s sent a file that does not verify", s.Client.Address)).Because(rep.Failure))
 	}
 	return rep, nil
 }

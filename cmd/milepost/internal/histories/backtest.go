@@ -41,7 +41,8 @@ func BacktestCommand() *cli.Command {
 				Name: "distance", Usage: "test the forecast of the distance driven", ArgsUsage: "READINGS",
 				Description: "Makes a forecast for each 1 January and 1 July from the readings up to that day. READINGS needs the\n" +
 					"columns bus (any vehicle ID), month and odometer_mi.",
-				Flags:  []cli.Flag{command.JSONFlag, &cli.IntFlag{Name: "months", Value: 6, Usage: "forecast `N` months ahead"}},
+				Flags: []cli.Flag{command.JSONFlag,
+					&cli.IntFlag{Name: "months", Value: 6, Usage: "forecast `N` months ahead"}},
 				Action: backtestDistance,
 			},
 			{

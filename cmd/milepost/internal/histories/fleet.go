@@ -62,7 +62,8 @@ func runFleet(c *cli.Context) error {
 		}
 	}
 	exporting := c.String("csv") != "" || c.String("xlsx") != ""
-	options := fleet.Options{From: c.String("from"), To: c.String("to"), AsOf: command.Now().UTC().Format(time.DateOnly), Ahead: c.Int("ahead"), Lines: exporting}
+	options := fleet.Options{From: c.String("from"), To: c.String("to"),
+		AsOf: command.Now().UTC().Format(time.DateOnly), Ahead: c.Int("ahead"), Lines: exporting}
 	if options.Members = c.Bool("members"); options.Members && c.Bool("counts") {
 		return fault.New("usage", "--members", "this flag cannot be combined with --counts, which names no member")
 	}

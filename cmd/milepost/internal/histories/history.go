@@ -78,7 +78,8 @@ func HistoryCommand() *cli.Command {
 }
 
 // formatHistory formats a node's response about a vehicle or a recall as text.
-func formatHistory(c *cli.Context, s *command.Session, h *client.HistoryAnswer, unit render.Unit, lease int64) (string, error) {
+func formatHistory(c *cli.Context, s *command.Session, h *client.HistoryAnswer, unit render.Unit, lease int64) (string,
+	error) {
 	m, results, err := h.Mean(lease)
 	if err != nil {
 		return "", err
@@ -88,7 +89,8 @@ func formatHistory(c *cli.Context, s *command.Session, h *client.HistoryAnswer, 
 		count = fmt.Sprintf("%d records", len(results))
 	}
 	out := render.Buyer(h.BuyersAnswer(m, results, string(unit))) +
-		fmt.Sprintf("%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", h.Subject, count, h.Size, s.Client.Address)
+		fmt.Sprintf("%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", h.Subject, count, h.Size,
+			s.Client.Address)
 	if len(results) == 0 {
 		return out, nil
 	}

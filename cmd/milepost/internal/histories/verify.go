@@ -33,7 +33,8 @@ func VerifyCommand() *cli.Command {
 			"Given a receipt from a desk (*.milereceipt), it checks and prints the event that the desk recorded.\n" +
 			"Exit status: 0 verified (whatever the mileage verdict), 1 not verified, 2 the check could not be run.",
 		Flags: []cli.Flag{
-			command.PolicyFlag, command.JSONFlag, command.UnitFlag, dashboardFlag, leaseFlag, membersFlag, requireWitnessesFlag, requireTimestampsFlag,
+			command.PolicyFlag, command.JSONFlag, command.UnitFlag, dashboardFlag, leaseFlag, membersFlag,
+			requireWitnessesFlag, requireTimestampsFlag,
 			claimsFlag, claimsMapFlag,
 			&cli.BoolFlag{Name: "schema", Usage: "print the JSON Schema of the --json output for one proof file"},
 			&cli.StringFlag{Name: "vin", Usage: "the `VIN` as it appears on the car, or campaign/NUMBER for a recall"},

@@ -34,7 +34,8 @@ func KeyCommand() *cli.Command {
 				Action: newKey,
 			},
 			{
-				Name: "show", Usage: "print the public key of a key file", ArgsUsage: "FILE", Flags: []cli.Flag{command.JSONFlag},
+				Name: "show", Usage: "print the public key of a key file", ArgsUsage: "FILE",
+				Flags: []cli.Flag{command.JSONFlag},
 				Action: func(c *cli.Context) error {
 					args, err := command.Operands(c, 1, 1, "one key file")
 					if err != nil {

@@ -162,7 +162,8 @@ func (r *rotation) refuseExposedKey() error {
 	path, hint := r.c.String("request"), "run `milepost member request key` with a key file that does not exist yet, "+
 		"and pass that request"
 	if r.request == nil {
-		path, hint = r.s.Cluster.NextKeyPath(r.holder(), r.use), "move that file away, repeat the command, and revoke "+k.ID+" too"
+		path, hint = r.s.Cluster.NextKeyPath(r.holder(), r.use),
+			"move that file away, repeat the command, and revoke "+k.ID+" too"
 	}
 	return fault.Refuse(fault.New("key_reused", path, fmt.Sprintf(
 		"key %s is not new: it was registered on %s and may be the compromised key, so nothing was revoked",

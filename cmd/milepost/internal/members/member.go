@@ -44,7 +44,10 @@ func listMembers(c *cli.Context) error {
 	}
 	if len(args) == 1 {
 		var m *client.MemberAnswer
-		if err := client.Again(c.Context, func() (err error) { m, err = s.Client.Member(c.Context, args[0], false); return err }); err != nil {
+		if err := client.Again(c.Context, func() (err error) {
+			m, err = s.Client.Member(c.Context, args[0], false)
+			return err
+		}); err != nil {
 			return err
 		}
 		if c.Bool("json") {

@@ -37,7 +37,8 @@ func OutsideCommand() *cli.Command {
 		Description: "The trust policy lists the outside parties, so each change is a proposal for the governors to sign\n" +
 			"(`member sign`) and for any member to submit (`member apply`). See docs/guides/operator/witnesses.md.",
 		Subcommands: []*cli.Command{{
-			Name: "list", Usage: "list the current witnesses and authorities", Flags: command.ClientFlags(), Action: listOutside,
+			Name: "list", Usage: "list the current witnesses and authorities", Flags: command.ClientFlags(),
+			Action: listOutside,
 		}, {
 			Name: "keys", Usage: "print the origin and the log keys that a witness's operator needs",
 			Flags: command.ClientFlags(), Action: printLogKeys,

@@ -46,7 +46,8 @@ func example() (plain, full *verify.Policy, authority stamp.Authority) {
 
 func TestOutsideEdits(t *testing.T) {
 	plain, full, authority := example()
-	if others, parties := governance.SplitOutside(full); others != plain.Text() || others+parties != full.Text() || full.Of() != 1 {
+	if others, parties := governance.SplitOutside(full); others != plain.Text() || others+parties != full.Text() ||
+		full.Of() != 1 {
 		t.Errorf("split into\n%s\nand\n%s", others, parties)
 	}
 	authority.Interval = time.Minute

@@ -139,7 +139,9 @@ func request(c *cli.Context, kind string) error {
 		return fault.New("usage", "--origin", "the log's origin is required").
 			WithHint("add --origin ORIGIN, which the governors give you, or copy the genesis file to " + cl.FoundingPath())
 	}
-	a := &proposal.Asking{Cluster: cl, Origin: origin, Passphrase: command.Passphrase(c), Note: func(line string) { fmt.Fprintf(c.App.ErrWriter, "milepost: %s\n", line) }}
+	a := &proposal.Asking{Cluster: cl, Origin: origin, Passphrase: command.Passphrase(c), Note: func(line string) {
+		fmt.Fprintf(c.App.ErrWriter, "milepost: %s\n", line)
+	}}
 	if c.String("as") != "" {
 		a.InForce = func() (*client.GovernanceAnswer, error) {
 			s, err := command.Dial(c, true)

@@ -215,7 +215,8 @@ func GovernanceState(c *cli.Context, s *command.Session, member string) (*govern
 
 // proposalState connects to a node and fetches the state that a proposal would change. It returns neither when working
 // offline or when no node is reachable. The signer's key may be nil.
-func proposalState(c *cli.Context, p *record.Proposal, signer *keyfile.Key) (s *command.Session, state *governance.State, err error) {
+func proposalState(c *cli.Context, p *record.Proposal, signer *keyfile.Key) (s *command.Session,
+	state *governance.State, err error) {
 	r := p.Records[0].Record
 	if c.Bool("offline") || c.String("as") == "" || r.Type == "log.genesis/1" {
 		return nil, nil, nil

@@ -20,7 +20,8 @@ func AuditCommand() *cli.Command {
 			"compares the results with the stored data.\n" +
 			"Stop the node first, or audit a copy. DATA-DIR defaults to the data directory of --node.\n" +
 			"Exit status: 0 no errors, 1 errors found (the first invalid leaf is named), 2 the audit could not run.",
-		Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.OwnNodeFlag, command.PolicyFlag, command.JSONFlag, checkpointFlag, askFlag},
+		Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.OwnNodeFlag, command.PolicyFlag,
+			command.JSONFlag, checkpointFlag, askFlag},
 		Action: func(c *cli.Context) error {
 			dir, id, err := dataDir(c)
 			if err != nil {

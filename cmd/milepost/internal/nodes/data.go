@@ -40,7 +40,8 @@ func dataCommands() []*cli.Command {
 				"A node that has lost its data but not its keys rejoins under its own ID, from any node's backup or, with\n" +
 				"--rejoin, without one. It neither votes nor cosigns until its peers have confirmed its tree. The only\n" +
 				"node of a log has no peers, and needs `milepost node recover`.",
-			Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, own, command.PolicyFlag, command.JSONFlag, documentsKeyFlag,
+			Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, own, command.PolicyFlag, command.JSONFlag,
+				documentsKeyFlag,
 				&cli.BoolFlag{Name: "rejoin", Usage: "the node has lost its data; BACKUP is then optional"}},
 			Action: nodeRestore,
 		},
@@ -109,7 +110,8 @@ func nodeBackup(c *cli.Context) error {
 		return err
 	}
 	m, err := datadir.Backup(c.Context, datadir.BackupOptions{
-		Cluster: cl, ID: id, Dir: args[0], Passphrase: sync.OnceValues(command.Passphrase(c)), Now: command.Now, Documents: c.Bool("documents"),
+		Cluster: cl, ID: id, Dir: args[0], Passphrase: sync.OnceValues(command.Passphrase(c)), Now: command.Now,
+		Documents: c.Bool("documents"),
 	})
 	if err != nil {
 		return err
@@ -218,7 +220,8 @@ func nodeRebuild(c *cli.Context) error {
 	}
 	end()
 	// Clear the corruption marker only if the other files are intact too.
-	check, err := datadir.Check(c.Context, dir, datadir.CheckOptions{Node: id, Progress: command.FixedActivity(progress, "checking")})
+	check, err := datadir.Check(c.Context, dir,
+		datadir.CheckOptions{Node: id, Progress: command.FixedActivity(progress, "checking")})
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,8 @@ func DoctorCommand() *cli.Command {
 			}
 			r := doctor.Examine(c.Context,
 				doctor.Options{Config: c.String("config"), Dir: c.String("dir"), Node: c.String("node"),
-					Member: c.String("as"), Strangers: command.UnknownVariables(), Passphrase: command.Passphrase(c), Now: command.Now})
+					Member: c.String("as"), Strangers: command.UnknownVariables(), Passphrase: command.Passphrase(c),
+					Now: command.Now})
 			if c.Bool("json") {
 				if err := json.NewEncoder(c.App.Writer).Encode(r); err != nil {
 					return err

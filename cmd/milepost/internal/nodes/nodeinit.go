@@ -158,7 +158,9 @@ func (s *setup) askMember() error {
 	}
 	_, err = s.p.Ask("admins", member+" is not in the cluster file. Its administrators (at least two)", "chief,deputy",
 		func(v string) error {
-			if s.admins = command.SplitNames(v); len(s.admins) < 2 || slices.ContainsFunc(s.admins, func(a string) bool { return !certs.ValidName(a) }) {
+			if s.admins = command.SplitNames(v); len(s.admins) < 2 || slices.ContainsFunc(s.admins, func(a string) bool {
+				return !certs.ValidName(a)
+			}) {
 				return fault.New("usage", "", "at least two names are required, separated by commas")
 			}
 			return nil

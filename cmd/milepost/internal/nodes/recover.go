@@ -53,7 +53,8 @@ func nodeRecover(c *cli.Context) error {
 	progress, end := command.ProgressBar(c)
 	defer end()
 	rep, err := datadir.Recover(c.Context, datadir.RecoverOptions{
-		Cluster: cl, ID: id, From: c.String("from"), Now: command.Now(), Progress: command.FixedActivity(progress, "replaying"), Keys: documentKeys(c),
+		Cluster: cl, ID: id, From: c.String("from"), Now: command.Now(),
+		Progress: command.FixedActivity(progress, "replaying"), Keys: documentKeys(c),
 	})
 	if err != nil {
 		switch fault.Code(err) {
@@ -96,7 +97,8 @@ func gatherSuccessor(c *cli.Context, cl *cluster.Cluster, seed string) error {
 		return err
 	}
 	end()
-	g := &proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: c.String("collect"), Out: c.App.Writer, Now: command.Now(), After: s, Seed: seed}
+	g := &proposal.Gathering{Cluster: cl, Config: c.String("config"), Dir: c.String("collect"), Out: c.App.Writer,
+		Now: command.Now(), After: s, Seed: seed}
 	if !g.Begun() {
 		g.Survey(c.String("from"))
 	}

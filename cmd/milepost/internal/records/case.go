@@ -70,7 +70,8 @@ func listCases(c *cli.Context) error {
 	if c.Bool("json") {
 		return command.Write(c, "-", render.CasesJSON(subject, h.Answer.Size, k.AsOf, k.Cases))
 	}
-	fmt.Fprintf(c.App.Writer, "%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", subject, countCases(len(k.Cases)), h.Answer.Size, s.Client.Address)
+	fmt.Fprintf(c.App.Writer, "%s: %s up to tree size %d,\n  as the node at %s says (no proof)\n", subject,
+		countCases(len(k.Cases)), h.Answer.Size, s.Client.Address)
 	makers := func(string) []string { return k.Makers }
 	return printCases(c, s, k.Cases, render.Brief{Makers: makers, AsOf: k.AsOf, Results: h.Results, Unit: unit}, true)
 }
@@ -91,7 +92,8 @@ func printCases(c *cli.Context, s *command.Session, list []cases.Status, b rende
 			return err
 		}
 		// Without --actor, assume that the member has staff in every role.
-		b.Reader = cases.Actor{Party: cases.Party{Member: s.Member, Actor: "*"}, Kinds: m.Kinds, Roles: []string{"support", "financier", "arbitrator"}}
+		b.Reader = cases.Actor{Party: cases.Party{Member: s.Member, Actor: "*"}, Kinds: m.Kinds,
+			Roles: []string{"support", "financier", "arbitrator"}}
 		if actor := c.String("actor"); actor != "" {
 			b.Reader.Actor, b.Reader.Roles = actor, m.Roles[actor]
 		}
@@ -139,7 +141,8 @@ func vehicleOfCase(c *cli.Context) (s *command.Session, subject string, err erro
 	if err != nil {
 		return nil, "", err
 	}
-	all := client.Vehicle{Answer: &client.HistoryAnswer{Subject: "what " + s.Member + " has a part in", Known: &client.KnownAnswer{Cases: own.Cases}}}
+	all := client.Vehicle{Answer: &client.HistoryAnswer{Subject: "what " + s.Member + " has a part in",
+		Known: &client.KnownAnswer{Cases: own.Cases}}}
 	one, err := all.Case(c.String("case"))
 	if err != nil {
 		return nil, "", err
@@ -168,7 +171,8 @@ func listOwnCases(c *cli.Context, unit render.Unit) error {
 	if c.Bool("json") {
 		return command.Write(c, "-", render.CasesJSON("", own.Size, own.AsOf, own.Cases))
 	}
-	fmt.Fprintf(c.App.Writer, "%s: %s open in which it has a part,\n  as the node at %s says (no proof)\n", s.Member, countCases(len(own.Cases)+own.More), s.Client.Address)
+	fmt.Fprintf(c.App.Writer, "%s: %s open in which it has a part,\n  as the node at %s says (no proof)\n", s.Member,
+		countCases(len(own.Cases)+own.More), s.Client.Address)
 	makers := func(subject string) []string { return own.Makers[subject] }
 	return printCases(c, s, own.Cases, render.Brief{Makers: makers, AsOf: own.AsOf, Unit: unit}, false)
 }

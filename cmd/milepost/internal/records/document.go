@@ -44,14 +44,17 @@ func DocumentCommand() *cli.Command {
 			{
 				Name: "get", Usage: "download all of a record's documents, or selected ones", ArgsUsage: "RECORD [NUMBER...]",
 				Description: "Each document is verified against the record. A salted document is saved with its opening, for `milepost attach check`.",
-				Flags:       command.ClientFlags(vehicle, command.GrantFlag, &cli.StringFlag{Name: "o", Value: ".", Usage: "write them to `DIR`"}), Action: getDocuments,
+				Flags: command.ClientFlags(vehicle, command.GrantFlag,
+					&cli.StringFlag{Name: "o", Value: ".", Usage: "write them to `DIR`"}), Action: getDocuments,
 			},
 			shareCommand(vehicle),
 			{
 				Name: "erase", Usage: "permanently delete documents from all nodes", ArgsUsage: "RECORD NUMBER...",
 				Description: "Only the record's author or the arbitrator of a related case may erase. An open case or a hold prevents erasure.\n" +
 					"The record stays on the log, and copies that were already downloaded are not affected.",
-				Flags: command.ClientFlags(vehicle, command.KeyFlag, command.ActorFlag, &cli.StringFlag{Name: "basis", Value: "request", Usage: "the `REASON` for the erasure, as a code"}), Action: eraseDocuments,
+				Flags: command.ClientFlags(vehicle, command.KeyFlag, command.ActorFlag,
+					&cli.StringFlag{Name: "basis", Value: "request", Usage: "the `REASON` for the erasure, as a code"}),
+				Action: eraseDocuments,
 			},
 			{
 				Name: "certificate", Usage: "verify offline which nodes have confirmed each erasure", ArgsUsage: "FILE.mileproof",
@@ -237,7 +240,9 @@ func getDocuments(c *cli.Context) error {
 	}
 	all, numbers := documents.Of(r), args[1:]
 	if len(listed.Documents) != len(all) {
-		return fault.New("unexpected", s.Client.Address, fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).WithHint("use another node, and notify this node's operator")
+		return fault.New("unexpected", s.Client.Address,
+			fmt.Sprintf("the record names %d documents, and the node lists %d", len(all), len(listed.Documents))).
+			WithHint("use another node, and notify this node's operator")
 	}
 	for i := range all {
 		// Most committed values, unlike attached files, are never uploaded, so a missing value is not an error.
@@ -270,7 +275,8 @@ func getDocuments(c *cli.Context) error {
 }
 
 // saveAnyCopy downloads a document, trying each node that has a copy until one succeeds.
-func saveAnyCopy(c *cli.Context, s *command.Session, listed *client.DocumentsAnswer, d *documents.Document, number int) (err error) {
+func saveAnyCopy(c *cli.Context, s *command.Session, listed *client.DocumentsAnswer, d *documents.Document,
+	number int) (err error) {
 	nodes := listed.Documents[number-1].Nodes
 	if len(nodes) == 0 {
 		// No node has a copy. Request the document anyway, so that the node's error gives the reason.

@@ -22,7 +22,8 @@ func shareCommand(vehicle cli.Flag) *cli.Command {
 		Description: "RECORD shares that record's documents with everyone who may read it. VIN GRANT shares the documents of all\n" +
 			"your records that the grant covers; an owner gets only those since the last sale. To grant and share in one\n" +
 			"step, use `milepost access grant --open-documents`. --end does not affect documents already downloaded.",
-		Flags: command.ClientFlags(vehicle, command.KeyFlag, command.ActorFlag, &cli.BoolFlag{Name: "end", Usage: "stop sharing"}), Action: shareDocuments,
+		Flags: command.ClientFlags(vehicle, command.KeyFlag, command.ActorFlag,
+			&cli.BoolFlag{Name: "end", Usage: "stop sharing"}), Action: shareDocuments,
 	}
 }
 

@@ -34,7 +34,8 @@ func OutboxCommand() *cli.Command {
 			"because flushing needs no record key.",
 		Subcommands: []*cli.Command{
 			{
-				Name: "list", Usage: "list pending and refused records", Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.AsFlag,
+				Name: "list", Usage: "list pending and refused records",
+				Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.AsFlag,
 					OutboxFlag, command.JSONFlag,
 					&cli.BoolFlag{Name: "all", Usage: "also list acknowledged records"}},
 				Action: listOutbox,

@@ -23,7 +23,8 @@ func RecordCommand() *cli.Command {
 			recordNewCommand(),
 			{
 				Name: "sign", Usage: "sign a draft with the author's key or, if the draft names an actor, with that actor's key",
-				ArgsUsage: "DRAFT", Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.AsFlag, command.KeyFlag, command.OutFlag},
+				ArgsUsage: "DRAFT", Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.AsFlag,
+					command.KeyFlag, command.OutFlag},
 				Action: signRecord,
 			},
 			{
@@ -40,7 +41,8 @@ func RecordCommand() *cli.Command {
 			importCommand(),
 			{
 				Name: "show", Usage: "show a record from a file, or from the log by its leaf hash", ArgsUsage: "FILE|HASH",
-				Flags: command.ClientFlags(command.JSONFlag, &cli.BoolFlag{Name: "raw", Usage: "print the record's raw bytes"},
+				Flags: command.ClientFlags(command.JSONFlag,
+					&cli.BoolFlag{Name: "raw", Usage: "print the record's raw bytes"},
 					&cli.BoolFlag{Name: "receipt", Usage: "print the record's inclusion proof as a C2SP tlog-proof"},
 					&cli.StringFlag{Name: "vehicle",
 						Usage: "the vehicle's `VIN`, which allows HASH to be shortened to 8 digits"}),

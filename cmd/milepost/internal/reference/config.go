@@ -26,7 +26,8 @@ func ConfigCommand() *cli.Command {
 			Name: "check", Usage: "print each effective setting and its source",
 			Description: "Flags override the environment, which overrides the cluster file.\n" +
 				"Unknown keys in the file and unknown MILEPOST_ variables are errors.",
-			Flags:  []cli.Flag{command.ConfigFlag, command.DirFlag, command.NodeFlag, command.AsFlag, command.PolicyFlag, command.JSONFlag},
+			Flags: []cli.Flag{command.ConfigFlag, command.DirFlag, command.NodeFlag, command.AsFlag,
+				command.PolicyFlag, command.JSONFlag},
 			Action: configCheck,
 		}},
 	}
