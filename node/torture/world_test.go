@@ -36,9 +36,9 @@ type world struct {
 
 	documents documentLedger
 
-	losingDisk    sync.Mutex   // held from a lost disk's scheduled time until the node has rejoined
-	changingNodes sync.Mutex   // held during a change of nodes, and while a node is without its data
-	restoring     sync.RWMutex // held for reading during a stale restore, and for writing while a node is without its data
+	losingDisk    sync.Mutex // held from a lost disk's scheduled time until the node has rejoined
+	changingNodes sync.Mutex // held during a change of nodes, and while a node is without its data
+	restoring     sync.Mutex // held during a stale restore, and while a node is without its data
 
 	mu        sync.Mutex
 	cfg       cluster.Cluster     // current configuration, including added nodes
@@ -252,7 +252,9 @@ func (w *world) inject(e event) (end func()) {
 	case restarted:
 		m.run.signal(syscall.SIGTERM) // the supervisor starts it again
 	case staleRestore:
-		if !w.restoring.TryRLock() {
+		// If two voters are rolled back over the same period, both may lose an entry that only they had committed. The
+		// nodes then rightly refuse to elect a leader.
+		if !w.restoring.TryLock() {
 			return nil
 		}
 		m.run.kill()
@@ -261,7 +263,7 @@ func (w *world) inject(e event) (end func()) {
 		w.mustSucceed(err)
 		w.mustSucceed(w.startLocked(m))
 		end = func() {
-			defer w.restoring.RUnlock()
+			defer w.restoring.Unlock()
 			w.restart(m, func() error {
 				defer w.documents.lose(id, copied)
 				return nodeBackup.restore(e.mark)
