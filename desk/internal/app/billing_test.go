@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/milepost-log/milepost/desk/internal/app/pages/business"
 	"github.com/milepost-log/milepost/desk/internal/clients/helpdesk"
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -33,6 +33,8 @@ func addBillingObjects(t *testing.T, d *desktest.Desk, customer int64) routeIDs 
 	}
 }
 
+var businessPath = regexp.MustCompile(` /(billing|invoices|receipts|help|tickets|sharing)\b`)
+
 func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	t.Parallel()
 	d := desktest.Start(t)
@@ -40,7 +42,10 @@ func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	ids := addBillingObjects(t, d, company)
 	financier, buyer := d.PortalUser(company, authz.ClientFinancier), d.PortalUser(company, authz.ClientCustomer)
 	rival := d.PortalUser(d.AddClient("Taxis"), authz.ClientAdministrator)
-	for _, route := range (business.Pages{}).PortalRoutes() {
+	for _, route := range d.PortalRoutes() {
+		if !businessPath.MatchString(route.Pattern) {
+			continue
+		}
 		if strings.HasPrefix(route.Pattern, "GET") {
 			ids.request(t, financier, route.Pattern).WantStatus(http.StatusOK)
 		}

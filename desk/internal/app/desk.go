@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"log/slog"
-	"net/url"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,7 +16,10 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/desk/internal/app/legacy"
+	"github.com/milepost-log/milepost/desk/internal/customerdata"
+	"github.com/milepost-log/milepost/desk/internal/platform"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -43,103 +48,116 @@ type Config struct {
 	WebhookAllow webhooks.AllowList // permitted destinations of webhooks; none by default
 }
 
-// Desk is an open desk. Handler serves its pages, and Run does its background work.
+// Desk is an open desk, with the services of all areas. Handler serves its pages, and Run does its background work.
 type Desk struct {
-	Services
-	FleetServices
-	Business
-	Flows
-	Portal
-	ProfileServices
-	Trade
-	URL *url.URL // Config.URL, normalised
+	*customerdata.Area
+	Features []platform.Feature
 
-	cfg     Config
-	routes  []ui.Route
-	checker *web.Site // nil unless Config.Page is set
-	unlock  func() error
+	templates *ui.Templates
+	checker   *web.Site // nil unless Config.Page is set
+	unlock    func() error
 }
 
 // Open opens a desk, creating its key and database or migrating the database if necessary. It contacts no node.
 func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
-	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	d := &Desk{cfg: cfg}
-	if d.URL, err = ui.ParseOrigin(cfg.URL); err != nil {
-		return nil, err
-	}
-	if err := d.parsePortalURL(); err != nil {
-		return nil, err
-	}
-	if err := cfg.SSO.Validate(); err != nil {
+	base, err := cfg.parse()
+	if err != nil {
 		return nil, err
 	}
 	founding, err := cluster.ReadFounding(cfg.Cluster.FoundingPath())
 	if err != nil {
 		return nil, err
 	}
-	d.Log, err = logclient.Open(logclient.Config{
-		Cluster: cfg.Cluster, Member: cfg.Member, Passphrase: cfg.Passphrase, Now: cfg.Now,
+	base.Origin = founding.Origin
+	base.Log, err = logclient.Open(logclient.Config{
+		Cluster: cfg.Cluster, Member: cfg.Member, Passphrase: cfg.Passphrase, Now: base.Now,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := d.openDatabase(ctx); err != nil {
+	d := &Desk{}
+	if base.DB, d.unlock, err = openDatabase(ctx, cfg); err != nil {
 		return nil, err
 	}
-	d.buildServices(founding.Origin)
-	d.buildFleetServices()
-	d.buildBusiness(founding.Origin)
-	d.buildFlows()
-	d.buildPortalServices()
-	d.buildTrade()
-	d.buildProfileServices()
-	if err = d.Submit.Start(ctx, founding.Genesis); err == nil {
-		err = d.openChecker()
+	d.build(base, cfg.Page != nil)
+	if err = d.install(); err == nil {
+		err = d.Submit.Start(ctx, founding.Genesis)
+	}
+	if err == nil && cfg.Page != nil {
+		err = d.openChecker(cfg.Page, filepath.Join(cfg.Dir, "web"))
 	}
 	if err != nil {
 		d.Close()
 		return nil, err
 	}
-	d.routes = d.buildRoutes()
 	return d, nil
 }
 
-func (d *Desk) openDatabase(ctx context.Context) error {
-	cfg := d.cfg
+// parse checks the settings and applies their defaults.
+func (cfg Config) parse() (base platform.Config, err error) {
+	base = platform.Config{
+		Cluster: cfg.Cluster, Member: cfg.Member, SSO: cfg.SSO, WebhookAllow: cfg.WebhookAllow, Now: cfg.Now,
+		Logger: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
+	}
+	if base.Now == nil {
+		base.Now = time.Now
+	}
+	if base.URL, err = ui.ParseOrigin(cfg.URL); err != nil {
+		return base, err
+	}
+	if cfg.PortalURL != "" {
+		base.SMTP = cfg.SMTP // mail is useless without the portal, because every mail links to it
+		if base.PortalURL, err = ui.ParseOrigin(cfg.PortalURL); err != nil || *base.PortalURL == *base.URL {
+			return base, fault.New("usage", "--portal-url", fmt.Sprintf("%.80q is not a valid address for the portal", cfg.PortalURL)).
+				WithHint("give a scheme and host that differ from the desk's, such as https://portal.garage.example")
+		}
+	}
+	return base, cfg.SSO.Validate()
+}
+
+func openDatabase(ctx context.Context, cfg Config) (db *store.DB, unlock func() error, err error) {
 	if err := durable.MkdirAll(cfg.Dir, 0o700); err != nil {
-		return fault.New("file", cfg.Dir, "cannot create the data directory").Because(err)
+		return nil, nil, fault.New("file", cfg.Dir, "cannot create the data directory").Because(err)
 	}
 	keyPath := cfg.Cluster.KeyPath(cfg.Member, keyfile.UseDesk)
 	key, _, err := cluster.KeyAt(keyPath, keyfile.UseDesk, cfg.Member, cfg.Passphrase)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	if d.unlock, err = store.Lock(cfg.Dir); err != nil {
-		return err
+	if unlock, err = store.Lock(cfg.Dir); err != nil {
+		return nil, nil, err
 	}
 	database := store.Config{Path: filepath.Join(cfg.Dir, store.FileName), Seed: key.Seed, Now: cfg.Now}
-	if d.DB, err = legacy.Open(ctx, database, cfg.Member); err != nil {
-		d.unlock()
+	if db, err = legacy.Open(ctx, database, cfg.Member); err != nil {
+		unlock()
 	}
-	return err
+	return db, unlock, err
 }
 
-// Run submits queued work and follows the log until ctx is cancelled.
+// install hands the features' declarations to the platform.
+func (d *Desk) install() (err error) {
+	var assets []fs.FS
+	for _, feature := range d.Features {
+		if feature.Assets != nil {
+			assets = append(assets, feature.Assets)
+		}
+		for _, endpoint := range slices.Concat(feature.Staff.Endpoints, feature.Portal.Endpoints) {
+			d.Tokens.Scopes = append(d.Tokens.Scopes, endpoint.Scope)
+		}
+		d.Scheduler.Tasks = append(d.Scheduler.Tasks, feature.Tasks...)
+		d.Privacy.Features = append(d.Privacy.Features, feature.Data)
+	}
+	d.templates, err = ui.ReadTemplates(assets...)
+	return errors.Join(err, i18n.Load(assets...))
+}
+
+// Run submits queued work, follows the log and runs the periodic tasks until ctx is cancelled.
 func (d *Desk) Run(ctx context.Context) {
 	var running sync.WaitGroup
-	running.Go(func() { d.Jobs.Run(ctx) })
-	running.Go(func() { d.Model.Run(ctx) })
-	running.Go(func() { d.Facts.Run(ctx) })
-	running.Go(func() { d.Receipts.Run(ctx) })
-	running.Go(func() { d.Webhooks.Run(ctx) })
-	running.Go(func() { d.runSchedules(ctx) })
-	running.Go(func() { d.runPortal(ctx) })
 	if d.checker != nil {
 		running.Go(func() { d.checker.Follow(ctx) })
 	}
+	d.Area.Run(ctx)
 	running.Wait()
 }
 

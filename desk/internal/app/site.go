@@ -1,93 +1,76 @@
 package app
 
 import (
+	"cmp"
 	"context"
-	"io/fs"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/app/pages/account"
-	"github.com/milepost-log/milepost/desk/internal/app/pages/business"
-	"github.com/milepost-log/milepost/desk/internal/app/pages/fleet"
-	"github.com/milepost-log/milepost/desk/internal/app/pages/shop"
-	"github.com/milepost-log/milepost/desk/internal/app/pages/staff"
+	"github.com/milepost-log/milepost/desk/internal/platform"
+	"github.com/milepost-log/milepost/desk/internal/platform/api"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/node/web"
 )
 
-func (d *Desk) buildRoutes() (routes []ui.Route) {
-	routes = append(d.tradeRoutes(d.Auth), d.shop(d.Auth).StaffRoutes()...)
-	for _, pages := range []interface{ Routes() []ui.Route }{
-		&account.Pages{
-			Auth: d.Auth, Passkeys: auth.NewPasskeys(d.Auth), SSO: auth.NewSSO(d.Auth, d.cfg.SSO, d.cfg.Log),
-			Status: d.Status,
-		},
-		account.TeamPages{Auth: d.PortalAuth, Clients: d.Clients},
-		account.ClientPages{
-			Auth: d.PortalAuth, Clients: d.Clients, Vehicles: d.Vehicles, Attachments: d.Attachments,
-			PortalURL: d.PortalURL,
-		},
-		&staff.TodayPages{
-			Auth: d.Auth, Visits: d.Visits, Cases: d.Cases, Submit: d.Submit, Now: d.cfg.Now,
-			Damage: d.Damage,
-			Home:   staff.Home{Records: d.Records, Recalls: d.Recalls},
-		},
-		&staff.VisitPages{Visits: d.Visits, Customers: d.Customers},
-		&staff.VehiclePages{Vehicles: d.Vehicles, Customers: d.Customers, Checker: d.checker != nil},
-		d.businessPages(),
-		&staff.RecordPages{Records: d.Records},
-		&staff.RecallPages{Recalls: d.Recalls},
-		&staff.ImportPages{Imports: d.Imports},
-		&staff.OversightPages{Oversight: d.Oversight, Log: d.Log},
-		&staff.CasePages{Cases: d.Cases},
-		d.profilePages(),
-		&staff.CustomerPages{Customers: d.Customers, Vehicles: d.Vehicles, Billing: d.Billing},
-		d.fleetPages(),
-	} {
-		routes = append(routes, pages.Routes()...)
-	}
-	return routes
-}
-
 // Routes returns every route of the staff site with its access rule.
-func (d *Desk) Routes() []ui.Route { return slices.Clone(d.routes) }
+func (d *Desk) Routes() []ui.Route { return d.staffSite().Routes }
+
+// PortalRoutes returns every route of the portal with its access rule.
+func (d *Desk) PortalRoutes() []ui.Route { return d.portalSite().Routes }
 
 // Handler returns the staff site.
-func (d *Desk) Handler() http.Handler {
-	return ui.NewHandler(ui.Config{
-		Origin:       d.URL,
-		Routes:       d.routes,
-		Templates:    []fs.FS{account.Templates, staff.Templates, business.Templates, fleet.Templates, shop.Templates},
-		Menu:         staff.Menu,
-		Static:       d.mountChecker,
-		Authenticate: d.Auth.Authenticate,
+func (d *Desk) Handler() http.Handler { return ui.NewHandler(d.staffSite()) }
+
+// PortalHandler returns the portal. Config.PortalURL must be set.
+func (d *Desk) PortalHandler() http.Handler { return ui.NewHandler(d.portalSite()) }
+
+func (d *Desk) staffSite() ui.Config {
+	site := d.site(d.Auth, func(f platform.Feature) platform.Site { return f.Staff })
+	site.Origin, site.Static = d.URL, d.mountChecker
+	return site
+}
+
+func (d *Desk) portalSite() ui.Config {
+	site := d.site(d.PortalAuth, func(f platform.Feature) platform.Site { return f.Portal })
+	site.Origin, site.CookieName = d.PortalURL, "portal"
+	return site
+}
+
+// site combines each feature's share of a site.
+func (d *Desk) site(accounts *auth.Service, share func(platform.Feature) platform.Site) ui.Config {
+	var all platform.Site
+	for _, feature := range d.Features {
+		all.Menu = append(all.Menu, share(feature).Menu...)
+		all.Routes = append(all.Routes, share(feature).Routes...)
+		all.Endpoints = append(all.Endpoints, share(feature).Endpoints...)
+	}
+	slices.SortStableFunc(all.Menu, func(a, b ui.MenuItem) int { return cmp.Compare(a.Position, b.Position) })
+	endpoints := api.Site{Tokens: d.Tokens, User: accounts.Principal, Log: d.Logger}
+	return ui.Config{
+		Routes:       append(all.Routes, endpoints.Routes(all.Endpoints)...),
+		Templates:    d.templates,
+		Menu:         all.Menu,
+		Authenticate: accounts.Authenticate,
 		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },
 		Host: func(ctx context.Context) (string, *time.Location) {
 			return d.Log.Host(ctx).LegalName, d.Log.Zone(ctx)
 		},
-		Now: d.cfg.Now,
-		Log: d.cfg.Log,
-	})
+		Now: d.Now,
+		Log: d.Logger,
+	}
 }
 
 // openChecker prepares the checker page, which verifies a proof file in the browser, independently of the desk's
 // verdict.
-func (d *Desk) openChecker() error {
-	if d.cfg.Page == nil {
-		return nil
-	}
+func (d *Desk) openChecker(page []byte, dir string) error {
 	policy, err := d.Log.Policy()
 	if err != nil {
 		return err
 	}
 	nodes := d.Log.Nodes()
-	cfg := web.Config{
-		Page: d.cfg.Page, Policy: policy, Dir: filepath.Join(d.cfg.Dir, "web"), Member: nodes[0].Identity(),
-		Now: d.cfg.Now, Log: d.cfg.Log,
-	}
+	cfg := web.Config{Page: page, Policy: policy, Dir: dir, Member: nodes[0].Identity(), Now: d.Now, Log: d.Logger}
 	for _, node := range nodes {
 		cfg.Nodes = append(cfg.Nodes, web.Node{Address: node.Address, Pin: node.Pin()})
 	}

@@ -5,8 +5,8 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"embed"
+	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -20,13 +20,15 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
-//go:embed templates
-var templates embed.FS
+//go:embed assets
+var assets embed.FS
 
 // chooser returns the site on which a visitor picks a role.
 func (w *world) chooser(address *url.URL) http.Handler {
+	templates, err := ui.ReadTemplates(assets)
+	w.check(errors.Join(err, i18n.Load(assets)))
 	return ui.NewHandler(ui.Config{
-		Origin: address, Templates: []fs.FS{templates}, Now: time.Now, Log: slog.Default(),
+		Origin: address, Templates: templates, Now: time.Now, Log: slog.Default(),
 		Routes: []ui.Route{
 			ui.HandlePublic("GET /{$}", func(r *ui.Request) error {
 				view := struct {

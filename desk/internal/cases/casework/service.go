@@ -19,6 +19,9 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
+// HandleCases lets a user act in a case, limited further by Principal.CanSubmit.
+var HandleCases = authz.Permit("cases.handle", authz.Handlers)
+
 // Config holds the dependencies of a Service.
 type Config struct {
 	DB          *store.DB

@@ -56,7 +56,7 @@ func acceptedResult(signed submit.Record) (Result, error) {
 
 // SaveDraft stores the text of an unfinished form, and returns the form as stored.
 func (s *Service) SaveDraft(ctx context.Context, r Request, values url.Values) (*intake.Form, error) {
-	if err := r.authorise(authz.HandleCases); err != nil {
+	if err := r.authorise(HandleCases); err != nil {
 		return nil, err
 	}
 	in := newInput(r, values)
@@ -66,7 +66,7 @@ func (s *Service) SaveDraft(ctx context.Context, r Request, values url.Values) (
 // Submit stores a form as a draft, validates it, signs its records and waits briefly for the log.
 // Repeating a request has no further effect.
 func (s *Service) Submit(ctx context.Context, r Request, posted form.Submission) (Result, error) {
-	if err := r.authorise(authz.HandleCases); err != nil {
+	if err := r.authorise(HandleCases); err != nil {
 		return Result{}, err
 	}
 	sub := &submission{Request: r, in: newInput(r, posted.Values)}

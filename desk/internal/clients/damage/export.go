@@ -1,16 +1,16 @@
 package damage
 
 import (
-	"context"
+	"errors"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
-	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
-// ExportedReport is a report as it appears in a client's data export.
-type ExportedReport struct {
+// exportedReport is a report as it appears in a client's data export.
+type exportedReport struct {
 	VIN         string            `json:"vin"`
 	CreatedAt   time.Time         `json:"created_at"`
 	Day         string            `json:"day"`
@@ -18,47 +18,46 @@ type ExportedReport struct {
 	Closed      bool              `json:"closed"`
 	ClaimState  string            `json:"claim_state,omitempty"`
 	Photos      []string          `json:"photos,omitempty"` // download paths on the portal
-	Messages    []ExportedMessage `json:"messages,omitempty"`
+	Messages    []exportedMessage `json:"messages,omitempty"`
 }
 
-// ExportedMessage is one message of an ExportedReport.
-type ExportedMessage struct {
+// exportedMessage is one message of an exportedReport.
+type exportedMessage struct {
 	At   time.Time   `json:"at"`
 	Kind MessageKind `json:"kind"`
 	Text string      `json:"text"`
 }
 
-// Export returns all reports of the user's client, oldest first.
-func (s *Service) Export(ctx context.Context, by authz.Principal) ([]ExportedReport, error) {
-	if err := by.Require(authz.RequestService); err != nil {
-		return nil, err
+// Export adds an owner's reports to the download of personal data, oldest first.
+func (s *Service) Export(e *privacy.Export) error {
+	if !e.OwnsCustomer() {
+		return nil
 	}
-	return store.Read(ctx, s.DB, func(tx *store.Tx) ([]ExportedReport, error) {
-		return store.All(tx, func(row store.Row) (ExportedReport, error) {
-			report, err := s.scanner(tx)(row)
-			if err != nil {
-				return ExportedReport{}, err
-			}
-			return exportReport(tx, report)
-		}, `SELECT `+columns+` FROM damage_reports WHERE customer = ? ORDER BY created_at, id`, by.Client)
-	})
+	reports, err := store.All(e.Tx, func(row store.Row) (exportedReport, error) {
+		report, err := s.scanner(e.Tx)(row)
+		if err != nil {
+			return exportedReport{}, err
+		}
+		return exportReport(e.Tx, report)
+	}, `SELECT `+columns+` FROM damage_reports WHERE customer = ? ORDER BY created_at, id`, e.By.Client)
+	return errors.Join(err, privacy.Add(e, "damage_reports", reports))
 }
 
-func exportReport(tx *store.Tx, r Report) (ExportedReport, error) {
-	exported := ExportedReport{VIN: r.VIN, CreatedAt: r.CreatedAt, Day: r.Day, Description: r.Description, Closed: r.Closed}
+func exportReport(tx *store.Tx, r Report) (exportedReport, error) {
+	exported := exportedReport{VIN: r.VIN, CreatedAt: r.CreatedAt, Day: r.Day, Description: r.Description, Closed: r.Closed}
 	if r.Claim != nil {
 		exported.ClaimState = r.Claim.State
 	}
 	photos, err := attachments.List(tx, r.photoForm())
 	if err != nil {
-		return ExportedReport{}, err
+		return exportedReport{}, err
 	}
 	for _, photo := range photos {
 		exported.Photos = append(exported.Photos, r.Path()+"/photos/"+photo.ID)
 	}
 	messages, err := messagesOf(tx, r.ID)
 	for _, message := range messages {
-		exported.Messages = append(exported.Messages, ExportedMessage(message))
+		exported.Messages = append(exported.Messages, exportedMessage(message))
 	}
 	return exported, err
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
 
+// ViewFleet lets a user see the reports on a corporate client's fleet.
+var ViewFleet = authz.Permit("fleet.view", authz.CompanyUsers)
+
 // Service provides fleet reports and settings to the users of corporate clients.
 type Service struct {
 	DB     *store.DB
@@ -49,7 +52,7 @@ type Filter struct {
 
 // Report computes the report on the user's fleet.
 func (s *Service) Report(ctx context.Context, by authz.Principal, filter Filter) (*Report, error) {
-	if err := by.Require(authz.ViewFleet); err != nil {
+	if err := by.Require(ViewFleet); err != nil {
 		return nil, err
 	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (*Report, error) {

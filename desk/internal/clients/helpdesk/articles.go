@@ -97,7 +97,7 @@ func loadArticle(tx *store.Tx, id string) (Article, error) {
 
 // ArticleToEdit returns an article, or a blank one if the ID is new.
 func (s *Service) ArticleToEdit(ctx context.Context, by authz.Principal, id string) (Article, error) {
-	if err := by.Require(authz.AnswerTickets); err != nil {
+	if err := by.Require(AnswerTickets); err != nil {
 		return Article{}, err
 	}
 	article, err := store.Read(ctx, s.DB, func(tx *store.Tx) (Article, error) { return loadArticle(tx, id) })
@@ -109,7 +109,7 @@ func (s *Service) ArticleToEdit(ctx context.Context, by authz.Principal, id stri
 
 // SaveArticle adds or replaces an article, provided that a.Revision is current.
 func (s *Service) SaveArticle(ctx context.Context, by authz.Principal, a Article) error {
-	if err := by.Require(authz.AnswerTickets); err != nil {
+	if err := by.Require(AnswerTickets); err != nil {
 		return err
 	}
 	if !drafts.ValidID(a.ID) {
@@ -144,7 +144,7 @@ func (s *Service) SaveArticle(ctx context.Context, by authz.Principal, a Article
 
 // DeleteArticle deletes an article, if it exists.
 func (s *Service) DeleteArticle(ctx context.Context, by authz.Principal, id string) error {
-	if err := by.Require(authz.AnswerTickets); err != nil {
+	if err := by.Require(AnswerTickets); err != nil {
 		return err
 	}
 	return s.DB.Update(ctx, func(tx *store.Tx) error {

@@ -14,6 +14,9 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
+// AnswerTickets lets a user answer clients' tickets and edit help articles.
+var AnswerTickets = authz.Permit("tickets.answer", authz.Administrator, authz.Reception, authz.Support)
+
 const maxTitle = 120 // characters
 
 // Service manages articles and tickets. All fields are required.
@@ -25,7 +28,7 @@ type Service struct {
 }
 
 func mayAccess(by authz.Principal, customer int64) bool {
-	return by.CanForClient(customer, authz.AnswerTickets, authz.UsePortal)
+	return by.CanForClient(customer, AnswerTickets, authz.UsePortal)
 }
 
 // checkText adds an error if a required text is blank or too long.

@@ -73,15 +73,3 @@ type Result struct {
 	Path    string // URL path of the page that shows the outcome
 	Pending bool   // a record is stored, but the log has not acknowledged it yet
 }
-
-// Plates returns the number plates that the desk stores for a private owner, by VIN.
-func (s *Service) Plates(ctx context.Context, by authz.Principal) (map[string]string, error) {
-	if by.Role != authz.Owner {
-		return nil, nil
-	}
-	return store.Read(ctx, s.DB, func(tx *store.Tx) (plates map[string]string, err error) {
-		err = tx.Get(`SELECT json_group_object(vin, plate) FROM registrations JOIN vehicles ON id = vehicle
-			WHERE customer = ? AND plate <> ''`, by.Client).Scan(store.JSON(&plates))
-		return plates, err
-	})
-}

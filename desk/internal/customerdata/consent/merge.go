@@ -3,6 +3,7 @@ package consent
 import (
 	"errors"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 )
@@ -22,7 +23,8 @@ const (
 // Merge combines the decisions of two records, before they are merged. The retained record never gains or extends a
 // consent: a withdrawal by either record applies, and so does the earlier of two expiry dates. A consent that only the
 // duplicate has is suspended, because it was given for other contact details.
-func (s *Service) Merge(tx *store.Tx, retained, duplicate int64) error {
+func (s *Service) Merge(tx *store.Tx, m privacy.Merge) error {
+	retained, duplicate := m.Retained, m.Duplicate
 	err := errors.Join(s.extendWithdrawals(tx, retained, duplicate), s.extendWithdrawals(tx, duplicate, retained))
 	if err != nil {
 		return err
@@ -68,7 +70,8 @@ func (d Decision) narrowUnmerged(tx *store.Tx, receiptID int64) error {
 
 // Unmerge gives both records their own decisions back, after they are separated. A consent that was given during the
 // merge lapses, because either person may have given it.
-func Unmerge(tx *store.Tx, retained, duplicate int64) error {
+func Unmerge(tx *store.Tx, m privacy.Merge) error {
+	retained, duplicate := m.Retained, m.Duplicate
 	err := errors.Join(
 		tx.Exec(`DELETE FROM consents WHERE customer = ?`, retained),
 		tx.Exec(`INSERT INTO consents SELECT customer, `+decisionColumns+` FROM unmerged_consents WHERE customer IN (?, ?)`,

@@ -11,7 +11,7 @@ import (
 )
 
 func TestManualListsEveryKind(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/guides/staff/profiles.md")
+	page, err := os.ReadFile("../../../../docs/guides/staff/profiles.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
@@ -44,13 +46,34 @@ func Put(tx *store.Tx, f Fact) error {
 }
 
 // Merge moves a duplicate record's facts to the retained record.
-func Merge(tx *store.Tx, retained, duplicate int64) error {
-	return tx.Exec(`UPDATE facts SET customer = ?1, supplied_for = ?2 WHERE customer = ?2`, retained, duplicate)
+func Merge(tx *store.Tx, m privacy.Merge) error {
+	return tx.Exec(`UPDATE facts SET customer = ?1, supplied_for = ?2 WHERE customer = ?2`, m.Retained, m.Duplicate)
 }
 
 // Unmerge returns every fact that was supplied for a merged record, including those supplied during the merge.
-func Unmerge(tx *store.Tx, duplicate int64) error {
-	return tx.Exec(`UPDATE facts SET customer = supplied_for, supplied_for = NULL WHERE supplied_for = ?`, duplicate)
+func Unmerge(tx *store.Tx, m privacy.Merge) error {
+	return tx.Exec(`UPDATE facts SET customer = supplied_for, supplied_for = NULL WHERE supplied_for = ?`, m.Duplicate)
+}
+
+// Export adds an owner's facts to the download of personal data.
+func Export(e *privacy.Export) error {
+	if !e.OwnsCustomer() {
+		return nil
+	}
+	type exportedFact struct {
+		Kind     string            `json:"kind"`
+		Function authz.Function    `json:"function"`
+		Source   string            `json:"source"`
+		ID       string            `json:"id"`
+		Imported time.Time         `json:"imported,omitzero"`
+		Fields   map[string]string `json:"fields"`
+	}
+	var exported []exportedFact
+	stored, err := OfCustomer(e.Tx, e.By.Client)
+	for _, f := range stored {
+		exported = append(exported, exportedFact{f.Kind, Kinds[f.Kind].Owner, f.Source, f.SourceID, f.Imported, f.Fields})
+	}
+	return errors.Join(err, privacy.Add(e, "facts", exported))
 }
 
 func (f Fact) validate() form.Errors {

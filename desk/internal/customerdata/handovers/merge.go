@@ -3,19 +3,21 @@ package handovers
 import (
 	"errors"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
 // Merge removes a duplicate record's facts from earlier deliveries, which would otherwise show them with the retained
 // record's contact details. Later deliveries include them under the retained number. Call it before the facts move.
-func Merge(tx *store.Tx, duplicate int64) error {
-	return tx.Exec(`DELETE FROM delivery_rows WHERE fact IN (SELECT id FROM facts WHERE customer = ?)`, duplicate)
+func Merge(tx *store.Tx, m privacy.Merge) error {
+	return tx.Exec(`DELETE FROM delivery_rows WHERE fact IN (SELECT id FROM facts WHERE customer = ?)`, m.Duplicate)
 }
 
 // Unmerge recalls the data that was handed over since a merge, which is identified by its receipt, because that data
 // may describe two people. Each recipient gets a deletion notice, and later deliveries include the facts again under
 // the correct numbers. Call it after the records are separated, and before the facts move back.
-func Unmerge(tx *store.Tx, retained, duplicate, mergeReceipt int64) error {
+func Unmerge(tx *store.Tx, m privacy.Merge) error {
+	retained, duplicate := m.Retained, m.Duplicate
 	scanNotice := func(row store.Row) (n Notice, err error) {
 		n.Customer, n.Unmerged = retained, true
 		err = row.Scan(&n.To, &n.Purpose)
@@ -24,7 +26,7 @@ func Unmerge(tx *store.Tx, retained, duplicate, mergeReceipt int64) error {
 	// A delivery gets its receipt when it finishes.
 	notices, err := store.All(tx, scanNotice, `SELECT DISTINCT recipient, purpose
 		FROM disclosures JOIN deliveries d ON id = delivery
-		WHERE customer = ? AND notice IS NULL AND (d.receipt = 0 OR d.receipt > ?)`, retained, mergeReceipt)
+		WHERE customer = ? AND notice IS NULL AND (d.receipt = 0 OR d.receipt > ?)`, retained, m.Receipt)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -174,4 +175,30 @@ func (s *Service) Disclosures(
 			Args: []any{customer}, Key: []string{"delivery", "customer"}, Descending: true, After: after,
 		})
 	})
+}
+
+// ExportDisclosures adds the deliveries that included an owner to the download of personal data, newest first.
+func ExportDisclosures(e *privacy.Export) error {
+	if !e.OwnsCustomer() {
+		return nil
+	}
+	type handover struct {
+		From    authz.Function  `json:"from"`
+		To      authz.Function  `json:"to"`
+		Kind    string          `json:"kind"`
+		Purpose consent.Purpose `json:"purpose"`
+		Fields  []string        `json:"fields"`
+		At      time.Time       `json:"time"`
+		Receipt int64           `json:"receipt"`
+	}
+	scan := func(row store.Row) (handover, error) {
+		var d Delivery
+		var receipt int64
+		err := row.Scan(append(d.scanTargets(), &receipt)...)
+		return handover{d.From, d.To, d.Kind, d.Purpose, d.Fields, d.At, receipt}, err
+	}
+	all, err := store.All(e.Tx, scan, `SELECT `+deliveryColumns+`, disclosures.receipt
+		FROM disclosures JOIN deliveries d ON d.id = delivery WHERE customer IN `+customers.RecordsSQL+`
+		ORDER BY delivery DESC, customer DESC`, e.By.Client)
+	return errors.Join(err, privacy.Add(e, "handovers", all))
 }

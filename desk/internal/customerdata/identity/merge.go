@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
-	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
-	"github.com/milepost-log/milepost/desk/internal/customerdata/handovers"
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -25,7 +23,7 @@ var (
 // Merge merges a duplicate into the retained record. The duplicate must have no portal access and no merged records of
 // its own. Repeating a merge changes nothing.
 func (s *Service) Merge(ctx context.Context, by authz.Principal, retained, duplicate int64) error {
-	if err := by.Require(authz.MergeCustomers); err != nil {
+	if err := by.Require(MergeCustomers); err != nil {
 		return err
 	}
 	return s.DB.Update(ctx, func(tx *store.Tx) error {
@@ -58,10 +56,8 @@ func (s *Service) merge(tx *store.Tx, by authz.Principal, retained, duplicate in
 	if err != nil {
 		return err
 	}
-	return errors.Join( // the order matters: see each function's comment
-		s.Consent.Merge(tx, retained, duplicate),
-		handovers.Merge(tx, duplicate),
-		facts.Merge(tx, retained, duplicate),
+	return errors.Join(
+		s.Privacy.Merge(tx, privacy.Merge{Retained: retained, Duplicate: duplicate, Receipt: id}),
 		customers.Merge(tx, retained, duplicate),
 		moveReviews(tx, retained, duplicate),
 		tx.Exec(`INSERT INTO merges (duplicate, merged_at, receipt) VALUES (?, ?, ?)`, duplicate, tx.Now(), id),
@@ -70,7 +66,7 @@ func (s *Service) merge(tx *store.Tx, by authz.Principal, retained, duplicate in
 
 // Undo separates a merged record from the retained one. It changes nothing if they are not merged.
 func (s *Service) Undo(ctx context.Context, by authz.Principal, retained, duplicate int64) error {
-	if err := by.Require(authz.MergeCustomers); err != nil {
+	if err := by.Require(MergeCustomers); err != nil {
 		return err
 	}
 	return s.DB.Update(ctx, func(tx *store.Tx) error {
@@ -86,9 +82,7 @@ func (s *Service) Undo(ctx context.Context, by authz.Principal, retained, duplic
 		_, err = receipts.Record(tx, event, retained, receipt.Fact{Name: "duplicate", Value: subject(duplicate)})
 		return errors.Join(err,
 			customers.Unmerge(tx, retained, duplicate),
-			handovers.Unmerge(tx, retained, duplicate, mergeReceipt),
-			facts.Unmerge(tx, duplicate),
-			consent.Unmerge(tx, retained, duplicate),
+			s.Privacy.Unmerge(tx, privacy.Merge{Retained: retained, Duplicate: duplicate, Receipt: mergeReceipt}),
 		)
 	})
 }

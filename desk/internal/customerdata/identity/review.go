@@ -4,13 +4,16 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 )
+
+// MergeCustomers lets a user review uncertain matches, merge records and undo merges.
+var MergeCustomers = authz.Permit("customers.merge", authz.Administrator, authz.Reception)
 
 // Reason is the way in which two records resemble each other. Its values are stored.
 type Reason string
@@ -31,7 +34,7 @@ func (r Reason) Label() i18n.Message { return i18n.M("identity.reason." + string
 // Service lets staff review matches and merge records. All fields are required.
 type Service struct {
 	DB      *store.DB
-	Consent *consent.Service
+	Privacy *privacy.Registry
 }
 
 // Review is a pair of records that may describe the same person.
@@ -42,7 +45,7 @@ type Review struct {
 
 // Reviews returns a page of the undecided pairs, oldest first.
 func (s *Service) Reviews(ctx context.Context, by authz.Principal, after string) (store.Page[Review], error) {
-	if err := by.Require(authz.MergeCustomers); err != nil {
+	if err := by.Require(MergeCustomers); err != nil {
 		return store.Page[Review]{}, err
 	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Review], error) {
@@ -64,7 +67,7 @@ func (s *Service) Reviews(ctx context.Context, by authz.Principal, after string)
 
 // Dismiss records that two records describe different people.
 func (s *Service) Dismiss(ctx context.Context, by authz.Principal, first, second int64) error {
-	if err := by.Require(authz.MergeCustomers); err != nil {
+	if err := by.Require(MergeCustomers); err != nil {
 		return err
 	}
 	return s.DB.Update(ctx, func(tx *store.Tx) error {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 )
@@ -49,7 +50,7 @@ type Summary struct {
 
 // Summary describes a customer. For a merged record, it describes the retained one.
 func (s *Service) Summary(ctx context.Context, by authz.Principal, customer int64) (Summary, error) {
-	if err := by.Require(authz.MergeCustomers); err != nil {
+	if err := by.Require(MergeCustomers); err != nil {
 		return Summary{}, err
 	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (Summary, error) { return summarise(tx, customer) })
@@ -71,4 +72,10 @@ func summarise(tx *store.Tx, customer int64) (s Summary, err error) {
 	s.Merged, err = store.All(tx, scan, `SELECT id, name, phone, email, merged_at, receipt
 		FROM customers JOIN merges ON duplicate = id WHERE merged_into = ? ORDER BY id`, s.ID)
 	return s, err
+}
+
+// Export adds the IDs by which other systems know an owner to the download of personal data.
+func Export(e *privacy.Export) error {
+	return e.CustomerRows("source_ids", `SELECT function, source, value AS id FROM customer_identifiers
+		WHERE type = 'id' AND customer IN `+customers.RecordsSQL+` ORDER BY function, source, value`)
 }

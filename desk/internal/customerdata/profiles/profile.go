@@ -18,6 +18,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 )
 
+// ViewProfiles lets a user open a profile; other permissions determine what it shows.
+var ViewProfiles = authz.Permit("profiles.view", authz.Administrator, authz.Reception, authz.AnyFunction)
+
 // Service builds profiles. All fields are required.
 type Service struct {
 	DB        *store.DB
@@ -55,7 +58,7 @@ type Fact struct {
 func (s *Service) Get(
 	ctx context.Context, by authz.Principal, customer int64, zone *time.Location, after string,
 ) (Profile, error) {
-	if err := by.Require(authz.ViewProfiles); err != nil {
+	if err := by.Require(ViewProfiles); err != nil {
 		return Profile{}, err
 	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (Profile, error) {

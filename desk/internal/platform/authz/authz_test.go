@@ -9,19 +9,19 @@ import (
 )
 
 func TestUnknownRoleIsDeniedEverything(t *testing.T) {
-	for _, role := range []Role{"", "intern", "Administrator"} {
+	for _, role := range []Role{"", "intern", "Administrator", Staff, AnyFunction} {
 		p := Principal{Role: role, Vehicles: map[string]time.Time{"A": {}}}
-		for _, permission := range administration {
+		for _, permission := range []Permission{OwnAccount, ViewVehicles, UseFunction} {
 			scope, err := p.Scope(permission)
 			if condition, _ := scope.SQL("vin"); err == nil || scope.Allows("A") || condition != "FALSE" {
-				t.Errorf("role %q has the permission %s", role, permission)
+				t.Errorf("role %q has the permission %s", role, permission.Name)
 			}
 		}
 		if p.CanSubmit("case.message/1") {
 			t.Errorf("role %q can submit records", role)
 		}
 	}
-	if Administrator.Can("") {
+	if Administrator.Can(Permission{}) {
 		t.Error("a route that names no permission is open to administrators")
 	}
 }

@@ -7,9 +7,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 )
 
-// UseFunction lets a user work with the data of a business function; see Principal.ActsFor.
-const UseFunction Permission = "function.use"
-
 // Function is a business function, such as a department, that holds facts about customers. Its values are stored.
 type Function string
 
@@ -34,9 +31,6 @@ var Functions = []Function{
 
 const functionRolePrefix = "function_"
 
-// functionPermissions give no access to vehicles or the customer directory.
-var functionPermissions = []Permission{OwnAccount, UseFunction, ViewProfiles}
-
 // Label returns the function's name for display.
 func (f Function) Label() i18n.Message { return i18n.M("function." + string(f)) }
 
@@ -52,8 +46,9 @@ func (r Role) Function() Function {
 }
 
 // AssignableRoles returns Roles followed by the roles of the business functions.
-func AssignableRoles() []Role {
-	roles := slices.Clone(Roles)
+func AssignableRoles() []Role { return slices.Concat(Roles, functionRoles()) }
+
+func functionRoles() (roles []Role) {
 	for _, function := range Functions {
 		roles = append(roles, function.Role())
 	}

@@ -86,3 +86,12 @@ func (p Principal) CheckApproval(amount scalar.Amount, known bool) error {
 	}
 	return i18n.NewError("field", reason).WithHint(i18n.M("authz.limit.hint"))
 }
+
+// CanForClient reports whether the user may access a client's data. Staff need the asStaff permission, and the
+// client's own users need asClient.
+func (p Principal) CanForClient(client int64, asStaff, asClient Permission) bool {
+	if p.Client == 0 {
+		return p.Can(asStaff)
+	}
+	return p.Client == client && p.Can(asClient)
+}

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -126,4 +128,23 @@ type Submission struct {
 type Upload struct {
 	Field string
 	Data  []byte
+}
+
+// Revision returns the hidden field that tells a service on which revision of an object an edit is based.
+func Revision(revision int64) Field {
+	return Field{Name: "revision", Kind: Hidden, Value: strconv.FormatInt(revision, 10)}
+}
+
+// Options returns an option for each value.
+func Options[T ~string](values []T, label func(T) i18n.Message) (options []Option) {
+	for _, value := range values {
+		options = append(options, Option{Value: string(value), Label: label(value)})
+	}
+	return options
+}
+
+// IsText reports whether text is valid UTF-8 of at most limit characters, without control characters.
+func IsText(text string, limit int) bool {
+	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= limit &&
+		!strings.ContainsFunc(text, unicode.IsControl)
 }

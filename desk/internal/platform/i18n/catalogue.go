@@ -4,8 +4,11 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
+	"path"
 	"regexp"
 	"sync"
+	"sync/atomic"
 
 	goi18n "github.com/nicksnyder/go-i18n/v2/i18n"
 	"github.com/pelletier/go-toml/v2"
@@ -20,24 +23,6 @@ type catalogue map[string]map[Language]*goi18n.Message
 
 // placeholder matches {name}, which is shorthand for go-i18n's {{.name}}.
 var placeholder = regexp.MustCompile(`\{([A-Za-z]\w*)\}`)
-
-func readCatalogue(files fs.FS) (catalogue, error) {
-	paths, err := fs.Glob(files, "catalogue/*.toml")
-	if err != nil {
-		return nil, err
-	}
-	all := catalogue{}
-	for _, path := range paths {
-		data, err := fs.ReadFile(files, path)
-		if err != nil {
-			return nil, err
-		}
-		if err := all.add(data); err != nil {
-			return nil, fmt.Errorf("read %s: %w", path, err)
-		}
-	}
-	return all, nil
-}
 
 func (c catalogue) add(data []byte) error {
 	var file map[string]map[Language]any
@@ -67,21 +52,69 @@ func (c catalogue) add(data []byte) error {
 	return nil
 }
 
-// messages is parsed on first use, so that commands other than the desk start faster.
-var messages = sync.OnceValue(func() catalogue {
-	all, err := readCatalogue(catalogueFiles)
-	if err != nil {
-		panic(err) // The files are embedded and checked by this package's tests.
-	}
-	return all
-})
+// translator is an immutable set of messages.
+type translator struct {
+	messages   catalogue
+	localizers func() map[Language]*goi18n.Localizer
+}
 
-var localizers = sync.OnceValue(func() map[Language]*goi18n.Localizer {
+var (
+	current atomic.Pointer[translator] // nil until first use, so that commands other than the desk start faster
+
+	loading sync.Mutex
+	loaded  = map[string]bool{} // the content of the files in current; guarded by loading
+)
+
+// Load adds the messages in the *.toml files of the sources, at any depth, for the whole process. It skips files that
+// are loaded already. After an error, the messages are unchanged.
+func Load(sources ...fs.FS) error {
+	loading.Lock()
+	defer loading.Unlock()
+	all, added := catalogue{}, map[string]bool{}
+	if previous := current.Load(); previous != nil {
+		all = maps.Clone(previous.messages)
+	}
+	for _, source := range append([]fs.FS{catalogueFiles}, sources...) {
+		err := fs.WalkDir(source, ".", func(file string, _ fs.DirEntry, err error) error {
+			if err != nil || path.Ext(file) != ".toml" {
+				return err
+			}
+			data, err := fs.ReadFile(source, file)
+			if err == nil && !loaded[string(data)] {
+				added[string(data)], err = true, all.add(data)
+			}
+			if err != nil {
+				return fmt.Errorf("read the messages in %s: %w", file, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if len(added) > 0 {
+		maps.Copy(loaded, added)
+		current.Store(&translator{messages: all, localizers: sync.OnceValue(all.localizers)})
+	}
+	return nil
+}
+
+// active returns the messages that are loaded. They include at least this package's own.
+func active() *translator {
+	if current.Load() == nil {
+		if err := Load(); err != nil {
+			panic(err) // The files are embedded and checked by this package's tests.
+		}
+	}
+	return current.Load()
+}
+
+func (c catalogue) localizers() map[Language]*goi18n.Localizer {
 	all := map[Language]*goi18n.Localizer{}
 	for _, lang := range Languages {
 		tag := language.Make(string(lang))
 		bundle := goi18n.NewBundle(tag)
-		for _, translations := range messages() {
+		for _, translations := range c {
 			if message := translations[lang]; message != nil {
 				bundle.MustAddMessages(tag, message)
 			}
@@ -89,8 +122,8 @@ var localizers = sync.OnceValue(func() map[Language]*goi18n.Localizer {
 		all[lang] = goi18n.NewLocalizer(bundle)
 	}
 	return all
-})
+}
 
 // Has reports whether the catalogue has a message with this ID. Use it when the ID is built from a code in a record,
 // because such a code may have no translation.
-func Has(id string) bool { return messages()[id] != nil }
+func Has(id string) bool { return active().messages[id] != nil }

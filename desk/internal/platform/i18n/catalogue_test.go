@@ -14,6 +14,13 @@ import (
 	"testing"
 )
 
+func TestMain(m *testing.M) {
+	if err := Load(os.DirFS("../..")); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
+
 var templateField = regexp.MustCompile(`\{\{\.(\w+)\}\}`)
 
 func placeholders(text string) (names []string) {
@@ -25,7 +32,7 @@ func placeholders(text string) (names []string) {
 }
 
 func TestEveryMessageIsTranslated(t *testing.T) {
-	for id, translations := range messages() {
+	for id, translations := range active().messages {
 		if len(translations) != len(Languages) {
 			t.Errorf("%s has %d of %d languages", id, len(translations), len(Languages))
 			continue
@@ -69,7 +76,7 @@ func checkUse(t *testing.T, path, id string, hasArgument func(name string) bool)
 		t.Errorf("%s uses the unknown message %s", path, id)
 		return
 	}
-	for _, name := range placeholders(messages()[id][English].Other) {
+	for _, name := range placeholders(active().messages[id][English].Other) {
 		if !hasArgument(name) {
 			t.Errorf("%s uses %s without the argument %s", path, id, name)
 		}

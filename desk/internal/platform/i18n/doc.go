@@ -4,7 +4,8 @@
 // Services return a [Message], which is an ID with named arguments. A [Printer] turns it into text when a page is
 // rendered, so no code depends on the wording. Arguments are inserted as plain text and never interpreted.
 //
-// Each feature has one file in catalogue/, with all languages side by side:
+// The messages of the page components and roles are in catalogue/. Each feature adds its own files through [Load]. A
+// file has all languages side by side:
 //
 //	["visit.queued"]
 //	en.one = "{count} record is queued for {vehicle}."

@@ -38,7 +38,8 @@ func (p *Printer) Text(m Message) string {
 	if m.ID == "" {
 		return p.Format(m.args[0])
 	}
-	source := messages()[m.ID][p.Language]
+	translator := active()
+	source := translator.messages[m.ID][p.Language]
 	values := make(map[string]string, len(m.args)/2)
 	request := &goi18n.LocalizeConfig{MessageID: m.ID, TemplateData: values}
 	for i := 0; i+1 < len(m.args); i += 2 {
@@ -48,7 +49,7 @@ func (p *Printer) Text(m Message) string {
 			request.PluralCount = fmt.Sprint(m.args[i+1])
 		}
 	}
-	text, err := localizers()[p.Language].Localize(request)
+	text, err := translator.localizers()[p.Language].Localize(request)
 	if err != nil {
 		return "⟦" + m.ID + "⟧"
 	}

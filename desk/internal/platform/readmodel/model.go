@@ -28,9 +28,6 @@ type Config struct {
 	// OnErasure deletes the desk's copy of an erased document or amount. It runs in the transaction that advances
 	// the change feed's cursor, and runs again if the model is rebuilt. It is optional.
 	OnErasure func(*store.Tx, Erasure) error
-	// OnCampaign is called for each recall campaign that has a new record, in the same transaction as OnErasure.
-	// Optional.
-	OnCampaign func(tx *store.Tx, number string) error
 	// OnVehicle is called for each change to a vehicle, in the same transaction as OnErasure. Optional.
 	OnVehicle func(tx *store.Tx, vin string, change client.Change) error
 }
@@ -47,7 +44,8 @@ type Model struct {
 	cache cache
 	wake  chan struct{}
 
-	observers []Observer // not modified once Run has started
+	observers  []Observer                              // not modified once Run has started
+	onCampaign func(tx *store.Tx, number string) error // likewise; may be nil
 
 	syncing      sync.Mutex // held throughout Sync; guards casesChecked
 	casesChecked time.Time
@@ -72,6 +70,12 @@ type Observer func(ctx context.Context, node *client.Client, history *History) (
 
 // Observe adds an observer. It must be called before Run.
 func (m *Model) Observe(observer Observer) { m.observers = append(m.observers, observer) }
+
+// ObserveCampaigns sets the function that is called for each recall campaign with a new record, in the same
+// transaction as Config.OnErasure. It must be called before Run.
+func (m *Model) ObserveCampaigns(observer func(tx *store.Tx, number string) error) {
+	m.onCampaign = observer
+}
 
 // Run follows the log until ctx ends. It retries after every failure, and logs each new kind of failure once.
 func (m *Model) Run(ctx context.Context) {

@@ -119,8 +119,8 @@ func (m *Model) announce(tx *store.Tx, change client.Change) error {
 	switch number, isCampaign := strings.CutPrefix(change.Subject, record.CampaignSubject("")); {
 	case change.Kind == client.ChangeErased && m.cfg.OnErasure != nil:
 		return m.cfg.OnErasure(tx, Erasure{Record: change.Record, Digest: change.Digest})
-	case isCampaign && m.cfg.OnCampaign != nil:
-		return m.cfg.OnCampaign(tx, number)
+	case isCampaign && m.onCampaign != nil:
+		return m.onCampaign(tx, number)
 	}
 	return nil
 }

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"strconv"
-	"time"
 
-	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -18,28 +16,14 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-// anchorInterval is short enough to anchor an event within a minute, even if the first attempt fails.
-const anchorInterval = 25 * time.Second
-
 var errNoKey = i18n.NewError("key_unknown", i18n.M("receipts.no_key"))
 
-// Run anchors new events until ctx is cancelled.
-func (s *Service) Run(ctx context.Context) {
-	var reported string // code of the failure that was logged last
-	for {
-		err := s.Anchor(ctx)
-		if err == nil || errors.Is(err, errNoKey) || ctx.Err() != nil {
-			reported = ""
-		} else if code := fault.Code(err); code != reported {
-			s.cfg.Logger.Warn("cannot anchor audit events yet", "err", err)
-			reported = code
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(anchorInterval):
-		}
+// AnchorIfPossible is like Anchor, but does nothing while no account has a registered key.
+func (s *Service) AnchorIfPossible(ctx context.Context) error {
+	if err := s.Anchor(ctx); !errors.Is(err, errNoKey) {
+		return err
 	}
+	return nil
 }
 
 // Anchor returns once the log has an anchor for every event that was recorded before the call.

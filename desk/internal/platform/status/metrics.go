@@ -13,13 +13,15 @@ var (
 		"Age of the oldest unfinished job, or 0 if there is none.", nil, nil)
 	recordsMetric = prometheus.NewDesc("milepost_desk_records",
 		"Signed records that are not on the log, by state: pending or refused.", []string{"state"}, nil)
+	taskMetric = prometheus.NewDesc("milepost_desk_task_failing",
+		"1 if the latest run of a periodic task failed, otherwise 0.", []string{"task"}, nil)
 	logUpMetric = prometheus.NewDesc("milepost_desk_log_up",
 		"1 if a node responded to the last request, otherwise 0.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (s *Service) Describe(out chan<- *prometheus.Desc) {
-	for _, metric := range []*prometheus.Desc{jobsMetric, oldestJobMetric, recordsMetric, logUpMetric} {
+	for _, metric := range []*prometheus.Desc{jobsMetric, oldestJobMetric, recordsMetric, taskMetric, logUpMetric} {
 		out <- metric
 	}
 }
@@ -47,4 +49,11 @@ func (s *Service) Collect(out chan<- prometheus.Metric) {
 	gauge(recordsMetric, float64(backlog.PendingRecords), "pending")
 	gauge(recordsMetric, float64(backlog.RefusedRecords), "refused")
 	gauge(logUpMetric, logUp)
+	failing := map[string]float64{}
+	for _, failure := range s.cfg.Scheduler.Failures() {
+		failing[failure.Task] = 1
+	}
+	for _, task := range s.cfg.Scheduler.Tasks {
+		gauge(taskMetric, failing[task.Name], task.Name)
+	}
 }

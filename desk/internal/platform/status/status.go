@@ -13,12 +13,16 @@ import (
 	"github.com/milepost-log/milepost/node/health"
 )
 
+// ViewStatus lets a user see the health of the log and the desk.
+var ViewStatus = authz.Permit("status.view", authz.Administrator)
+
 // Config holds the dependencies of a Service.
 type Config struct {
-	DB      *store.DB
-	Jobs    *jobs.Queue
-	Log     *logclient.Client
-	Cluster *cluster.Cluster
+	DB        *store.DB
+	Jobs      *jobs.Queue
+	Scheduler *jobs.Scheduler
+	Log       *logclient.Client
+	Cluster   *cluster.Cluster
 }
 
 // Service provides the status of the desk and its log. It is also a prometheus.Collector.
@@ -39,17 +43,19 @@ type Backlog struct {
 // Report is the content of the Status page.
 type Report struct {
 	*health.Overview
-	Backlog Backlog
+	Backlog  Backlog
+	Failures []jobs.Failure // of periodic tasks
 }
 
 // Report queries every node.
 func (s *Service) Report(ctx context.Context, p authz.Principal) (report Report, err error) {
-	if err := p.Require(authz.ViewStatus); err != nil {
+	if err := p.Require(ViewStatus); err != nil {
 		return Report{}, err
 	}
 	if report.Overview, err = s.overview(ctx); err != nil {
 		return Report{}, err
 	}
+	report.Failures = s.cfg.Scheduler.Failures()
 	report.Backlog, err = s.backlog(ctx)
 	return report, err
 }

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
 // Row is one row of a query result.
 type Row struct {
-	scan func(targets ...any) error
+	scan    func(targets ...any) error
+	columns func() ([]string, error) // set only by All
 }
 
 // Scan is like sql.Row.Scan, and also reads Unix milliseconds into a *time.Time.
@@ -45,14 +47,14 @@ func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([
 	if tx.aborted != nil {
 		return nil, tx.aborted
 	}
-	rows, err := tx.sql.QueryContext(tx.ctx, query, bind(args)...)
+	rows, err := tx.sql.QueryContext(tx.ctx, query, tx.bind(query, args)...)
 	if err != nil {
 		return nil, tx.observe(err)
 	}
 	defer rows.Close()
 	var items []T
 	for rows.Next() {
-		item, err := scan(Row{scan: rows.Scan})
+		item, err := scan(Row{scan: rows.Scan, columns: rows.Columns})
 		if err != nil {
 			return nil, err
 		}
@@ -61,8 +63,11 @@ func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([
 	return items, tx.observe(rows.Err())
 }
 
-// bind converts the times among query arguments to their stored form.
-func bind(args []any) []any {
+// bind reports a statement to the tracer, and converts the times among its arguments to their stored form.
+func (tx *Tx) bind(query string, args []any) []any {
+	if tx.trace != nil {
+		tx.trace(query, args)
+	}
 	args = slices.Clone(args)
 	for i, arg := range args {
 		if t, ok := arg.(time.Time); ok && t.IsZero() {
@@ -111,4 +116,37 @@ func (c JSONColumn[T]) Scan(stored any) error {
 		return json.Unmarshal(text, c.target)
 	}
 	return fmt.Errorf("JSON column has type %T", stored)
+}
+
+// Objects returns every row of a query as a JSON object, without its NULL values. The end of a column's name selects
+// its type: _at is a time, and _json is JSON text, which appears under the name without that ending.
+func Objects(tx *Tx, query string, args ...any) ([]json.RawMessage, error) {
+	return All(tx, func(row Row) (json.RawMessage, error) {
+		names, err := row.columns()
+		if err != nil {
+			return nil, err
+		}
+		values, targets := make([]any, len(names)), make([]any, len(names))
+		for i := range values {
+			targets[i] = &values[i]
+		}
+		if err := row.Scan(targets...); err != nil {
+			return nil, err
+		}
+		object := map[string]any{}
+		for i, name := range names {
+			text, isText := values[i].(string)
+			milliseconds, isNumber := values[i].(int64)
+			switch isTime := isNumber && strings.HasSuffix(name, "_at"); {
+			case values[i] == nil, isTime && milliseconds == 0:
+			case isTime:
+				object[name] = time.UnixMilli(milliseconds).UTC()
+			case isText && strings.HasSuffix(name, "_json"):
+				object[strings.TrimSuffix(name, "_json")] = json.RawMessage(text)
+			default:
+				object[name] = values[i]
+			}
+		}
+		return json.Marshal(object)
+	}, query, args...)
 }

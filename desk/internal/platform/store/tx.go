@@ -28,7 +28,18 @@ type Tx struct {
 	now         time.Time
 	afterCommit []func()
 	statements  map[string]*sql.Stmt // keyed by query text; package sql closes them with the transaction
+	trace       Tracer               // may be nil
 	aborted     error                // set once SQLite may have rolled the transaction back
+}
+
+// Tracer receives each statement with its arguments.
+type Tracer func(query string, args []any)
+
+type tracerKey struct{}
+
+// WithTracer returns a context whose transactions report their statements, so that tests can inspect them.
+func WithTracer(ctx context.Context, trace Tracer) context.Context {
+	return context.WithValue(ctx, tracerKey{}, trace)
 }
 
 // View runs the given function in a read-only transaction.
@@ -67,6 +78,7 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	}
 	defer inner.Rollback()
 	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now(), statements: map[string]*sql.Stmt{}}
+	tx.trace, _ = ctx.Value(tracerKey{}).(Tracer)
 	if err := run(tx); err != nil || tx.aborted != nil {
 		return cmp.Or(tx.aborted, err)
 	}
@@ -115,7 +127,7 @@ func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 // Exec runs an SQL statement. If there are no arguments, query may contain several statements.
 func (tx *Tx) Exec(query string, args ...any) error {
 	if len(args) == 0 && tx.aborted == nil { // the query may contain several statements, which cannot be prepared
-		_, err := tx.sql.ExecContext(tx.ctx, query)
+		_, err := tx.sql.ExecContext(tx.ctx, query, tx.bind(query, nil)...)
 		return tx.observe(err)
 	}
 	_, err := tx.ExecCount(query, args...)
@@ -128,7 +140,7 @@ func (tx *Tx) ExecCount(query string, args ...any) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	result, err := statement.ExecContext(tx.ctx, bind(args)...)
+	result, err := statement.ExecContext(tx.ctx, tx.bind(query, args)...)
 	if err != nil {
 		return 0, tx.observe(err)
 	}
@@ -142,7 +154,7 @@ func (tx *Tx) Get(query string, args ...any) Row {
 		if err != nil {
 			return err
 		}
-		err = tx.observe(statement.QueryRowContext(tx.ctx, bind(args)...).Scan(targets...))
+		err = tx.observe(statement.QueryRowContext(tx.ctx, tx.bind(query, args)...).Scan(targets...))
 		if errors.Is(err, sql.ErrNoRows) {
 			return ErrNotFound
 		}

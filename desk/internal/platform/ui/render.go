@@ -63,7 +63,7 @@ func (r *Request) Render(status int, page Page, data any) error {
 			view.Menu = append(view.Menu, item)
 		}
 	}
-	parsed, err := r.server.templates.get(page.Template, r.Printer)
+	parsed, err := r.server.Templates.get(page.Template, r.Printer)
 	if err != nil {
 		return fmt.Errorf("parse page %s: %w", page.Template, err)
 	}

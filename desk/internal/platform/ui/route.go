@@ -1,6 +1,11 @@
 package ui
 
-import "github.com/milepost-log/milepost/desk/internal/platform/authz"
+import (
+	"strconv"
+	"strings"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+)
 
 // Handler serves a request. A returned error is shown as an error page.
 type Handler func(*Request) error
@@ -58,4 +63,27 @@ func (r Route) authorise(principal authz.Principal, pathVIN string) error {
 	// what is wrong with the VIN.
 	vehicle, _ := authz.VehicleID(pathVIN)
 	return principal.RequireVehicle(r.Permission, vehicle)
+}
+
+// WithVIN passes the normalised {vin} of the path to a handler.
+func WithVIN(handler func(r *Request, vin string) error) Handler {
+	return func(r *Request) error {
+		vin, err := authz.VehicleID(r.PathValue("vin"))
+		if err != nil {
+			return ErrNotFound
+		}
+		return handler(r, vin)
+	}
+}
+
+// PathID returns a numeric parameter of the path, as WholeNumber does.
+func (r *Request) PathID(name string) int64 { return WholeNumber(r.PathValue(name)) }
+
+// WholeNumber parses an ID, revision or quantity. For invalid text it returns -1, which every service rejects.
+func WholeNumber(text string) int64 {
+	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+	if err != nil {
+		return -1
+	}
+	return n
 }

@@ -3,7 +3,6 @@ package ui
 import (
 	"cmp"
 	"context"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -18,7 +17,7 @@ import (
 type Config struct {
 	Origin    *url.URL // from ParseOrigin
 	Routes    []Route
-	Templates []fs.FS // each holds templates/PAGE.html and, optionally, templates/partials/*.html
+	Templates *Templates
 	Menu      []MenuItem
 
 	// CookieName is the prefix of the site's cookie names. It defaults to "desk".
@@ -41,6 +40,7 @@ type Config struct {
 
 // MenuItem is an entry in the main menu. It is shown to users who have its permission.
 type MenuItem struct {
+	Position   int    // items are sorted by this number
 	Section    string // matches Page.Section
 	Label      i18n.Message
 	URL        string
@@ -51,14 +51,11 @@ type MenuItem struct {
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; " +
 	"connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-type server struct {
-	Config
-	templates *templateCache
-}
+type server struct{ Config }
 
 // NewHandler returns the handler of a site.
 func NewHandler(cfg Config) http.Handler {
-	s := &server{Config: cfg, templates: newTemplateCache(cfg.Templates)}
+	s := &server{Config: cfg}
 
 	pages := http.NewServeMux()
 	for _, route := range cfg.Routes {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -22,12 +21,14 @@ import (
 
 // newSite returns a site whose session token is the name of a role, with the prefix "expired-" for an ended session.
 func newSite(routes ...Route) http.Handler {
+	templates, err := ReadTemplates(fstest.MapFS{"test.html": {Data: []byte(`{{define "main"}}{{template "form" .}}{{end}}`)}})
+	if err != nil {
+		panic(err)
+	}
 	return NewHandler(Config{
-		Origin: &url.URL{Scheme: "https", Host: "desk.example"},
-		Routes: routes,
-		Templates: []fs.FS{fstest.MapFS{
-			"templates/test.html": {Data: []byte(`{{define "main"}}{{template "form" .}}{{end}}`)},
-		}},
+		Origin:    &url.URL{Scheme: "https", Host: "desk.example"},
+		Routes:    routes,
+		Templates: templates,
 		Authenticate: func(_ context.Context, token string, _ bool) (*authz.Session, error) {
 			role, expired := strings.CutPrefix(token, "expired-")
 			return &authz.Session{Principal: authz.Principal{Role: authz.Role(role)}, Expired: expired}, nil
@@ -120,5 +121,17 @@ func TestPagerPreservesOtherParameters(t *testing.T) {
 	want := Pager{First: "/cars?q=a%26b", Next: "/cars?after=two&q=a%26b"}
 	if got := r.Pager("after", "two"); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestTemplatesCannotOverrideEachOther(t *testing.T) {
+	for file, text := range map[string]string{
+		"error.html":         `{{define "main"}}{{end}}`,
+		"partials/mine.html": `{{define "table"}}{{end}}`,
+		"mine.html":          `{{define "main"}}{{end}}{{define "pager"}}{{end}}`,
+	} {
+		if _, err := ReadTemplates(fstest.MapFS{file: {Data: []byte(text)}}); err == nil {
+			t.Errorf("%s was accepted", file)
+		}
 	}
 }

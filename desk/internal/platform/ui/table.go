@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Table is the data of the "table" template. On a phone, each row becomes a card.
@@ -72,4 +73,30 @@ func (r *Request) SortableColumns(param string, names ...string) []Column {
 		columns[i].URL = "?" + query.Encode()
 	}
 	return columns
+}
+
+// NewTable returns a table without rows.
+func NewTable(pager Pager, headings ...i18n.Message) Table {
+	table := Table{Pager: pager}
+	for _, label := range headings {
+		table.Columns = append(table.Columns, Column{Label: label})
+	}
+	return table
+}
+
+// MoneyCell returns a cell with an amount.
+func MoneyCell(amount scalar.Amount) Cell { return Cell{Text: i18n.Value(amount)} }
+
+// DayCell returns a cell with a day that is given as YYYY-MM-DD.
+func DayCell(day string) Cell { return Cell{Text: i18n.Value(i18n.Day(day))} }
+
+// List is a page of items with the links to other pages.
+type List[T any] struct {
+	Items []T
+	Pager Pager
+}
+
+// NewList returns a list whose cursor is in the given query parameter.
+func NewList[T any](r *Request, param string, page store.Page[T]) List[T] {
+	return List[T]{Items: page.Items, Pager: r.Pager(param, page.Next)}
 }

@@ -7,8 +7,13 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/url"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,10 +23,11 @@ import (
 //go:embed templates static
 var files embed.FS
 
-// templateCache parses each page on first use, once per language and time zone. The template functions are bound to
-// the matching printer.
-type templateCache struct {
-	sources []fs.FS
+// Templates holds the pages and partials of a site. It parses each page on first use, once per language and time
+// zone, because the template functions are bound to a printer.
+type Templates struct {
+	pages    map[string]string // source by the file's name without .html
+	partials []string
 
 	mu     sync.Mutex
 	parsed map[templateKey]*template.Template
@@ -32,30 +38,64 @@ type templateKey struct {
 	language   i18n.Language
 }
 
-func newTemplateCache(sources []fs.FS) *templateCache {
-	return &templateCache{sources: append([]fs.FS{files}, sources...), parsed: map[templateKey]*template.Template{}}
-}
+var definition = regexp.MustCompile(`\{\{-? *(?:define|block) "([^"]+)"`)
 
-func (c *templateCache) get(page string, printer *i18n.Printer) (*template.Template, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	key := templateKey{page: page, zone: printer.Zone.String(), language: printer.Language}
-	if parsed := c.parsed[key]; parsed != nil {
-		return parsed, nil
-	}
-	parsed := template.New("layout.html").Funcs(templateFuncs(printer))
-	for _, pattern := range []string{"layout.html", "partials/*.html", page + ".html"} {
-		for _, source := range c.sources {
-			paths, err := fs.Glob(source, "templates/"+pattern)
-			if len(paths) > 0 {
-				_, err = parsed.ParseFS(source, paths...)
+// ReadTemplates collects the *.html files of the sources, at any depth. Every page can use the templates that are
+// defined in a directory named partials. Any other file is a page, and defines "main". Nothing overrides anything
+// else: two pages or partials of one name are an error, and so is a page that redefines a partial.
+func ReadTemplates(sources ...fs.FS) (*Templates, error) {
+	t := &Templates{pages: map[string]string{}, parsed: map[templateKey]*template.Template{}}
+	for _, source := range append([]fs.FS{files}, sources...) {
+		err := fs.WalkDir(source, ".", func(file string, _ fs.DirEntry, err error) error {
+			name, isTemplate := strings.CutSuffix(path.Base(file), ".html")
+			if err != nil || !isTemplate {
+				return err
 			}
-			if err != nil {
-				return nil, err
+			text, err := fs.ReadFile(source, file)
+			switch {
+			case path.Base(path.Dir(file)) == "partials":
+				t.partials = append(t.partials, string(text))
+			case t.pages[name] != "":
+				return fmt.Errorf("two pages are named %s", name)
+			default:
+				t.pages[name] = string(text)
 			}
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("read the templates: %w", err)
 		}
 	}
-	c.parsed[key] = parsed
+	return t, t.checkDefinitions()
+}
+
+func (t *Templates) checkDefinitions() error {
+	shared := map[string]bool{}
+	for i, text := range slices.AppendSeq(slices.Clone(t.partials), maps.Values(t.pages)) {
+		for _, match := range definition.FindAllStringSubmatch(text, -1) {
+			if shared[match[1]] {
+				return fmt.Errorf("read the templates: the partial %s is defined again", match[1])
+			}
+			shared[match[1]] = i < len(t.partials)
+		}
+	}
+	return nil
+}
+
+func (t *Templates) get(page string, printer *i18n.Printer) (*template.Template, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	key := templateKey{page: page, zone: printer.Zone.String(), language: printer.Language}
+	if parsed := t.parsed[key]; parsed != nil {
+		return parsed, nil
+	}
+	parsed := template.New(page).Funcs(templateFuncs(printer))
+	for _, text := range slices.Concat([]string{t.pages["layout"]}, t.partials, []string{t.pages[page]}) {
+		if _, err := parsed.Parse(text); err != nil {
+			return nil, err
+		}
+	}
+	t.parsed[key] = parsed
 	return parsed, nil
 }
 

@@ -7,22 +7,20 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
-	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
+// EraseCustomers lets a user erase a customer's personal data.
+var EraseCustomers = authz.Permit("customers.erase", authz.Administrator)
+
 // Config holds the dependencies of a Service.
 type Config struct {
-	DB *store.DB
-
-	// OnErase removes an erased customer's details from unsaved forms. Optional.
-	OnErase func(tx *store.Tx, customer Contact, vins []string) error
-	// OnDelete removes an erased customer's rows from tables that have no foreign key to the customer. It is
-	// optional.
-	OnDelete func(tx *store.Tx, id int64) error
+	DB      *store.DB
+	Privacy *privacy.Registry // erases and exports the data of the other features
 }
 
 // Service manages customers and number plates.
@@ -200,7 +198,7 @@ func update(tx *store.Tx, by authz.Principal, edited Customer) error {
 // Erase permanently deletes a customer's contact details, portal accounts and the plates of the customer's vehicles.
 // It also erases the records that were merged into the customer.
 func (s *Service) Erase(ctx context.Context, by authz.Principal, id int64) error {
-	if err := requireAll(by, authz.EraseCustomers); err != nil {
+	if err := requireAll(by, EraseCustomers); err != nil {
 		return err
 	}
 	return s.erase(ctx, by, id)
@@ -237,17 +235,8 @@ func (s *Service) eraseRecord(tx *store.Tx, by authz.Principal, customer Custome
 			return err
 		}
 	}
-	if s.cfg.OnDelete != nil {
-		if err := s.cfg.OnDelete(tx, id); err != nil {
-			return err
-		}
-	}
-	if s.cfg.OnErase != nil {
-		if err := s.cfg.OnErase(tx, customer.Contact, vins); err != nil {
-			return err
-		}
-	}
-	if err := auth.CloseClient(tx, id); err != nil {
+	erased := privacy.Customer{ID: id, Name: customer.Name, Phone: customer.Phone, Email: customer.Email, VINs: vins}
+	if err := s.cfg.Privacy.Erase(tx, erased); err != nil {
 		return err
 	}
 	tx.Purge()

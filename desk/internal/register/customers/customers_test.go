@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 )
@@ -27,7 +28,7 @@ func checkIn(t *testing.T, s *Service, in CheckIn) (id int64) {
 }
 
 func TestCustomerIsStoredOnce(t *testing.T) {
-	s := New(Config{DB: storetest.Open(t)})
+	s := New(Config{DB: storetest.Open(t), Privacy: new(privacy.Registry)})
 	odile := checkIn(t, s, CheckIn{VIN: clio, Plate: "gh-482-kl", Name: "Odile Exemple", Phone: "06 39 98 12 34"})
 	for _, in := range []CheckIn{
 		{VIN: clio, Name: "odile  EXEMPLE"},
@@ -72,7 +73,7 @@ func TestValidation(t *testing.T) {
 }
 
 func TestServiceDeniesByDefault(t *testing.T) {
-	s, ctx := New(Config{DB: storetest.Open(t)}), t.Context()
+	s, ctx := New(Config{DB: storetest.Open(t), Privacy: new(privacy.Registry)}), t.Context()
 	in := CheckIn{VIN: clio, Name: "Odile Exemple"}
 	id := checkIn(t, s, in)
 	for _, role := range []authz.Role{"", "unlisted", authz.Reader, authz.Customer} {

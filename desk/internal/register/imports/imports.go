@@ -22,6 +22,9 @@ import (
 	"github.com/milepost-log/milepost/record/importer"
 )
 
+// ImportRecords lets a user import readings and work orders from a file.
+var ImportRecords = authz.Permit("records.import", authz.Administrator, authz.Reception)
+
 // Limits of an import at the desk. Larger files need the command line.
 const (
 	MaxBytes = 2 << 20
@@ -66,7 +69,7 @@ var errExpired = i18n.NewError("not_found", i18n.M("import.expired"))
 // Plan compares a file with the log, and returns the ID of the resulting preview. Invalid input is reported as
 // form.Errors.
 func (s *Service) Plan(ctx context.Context, by authz.Principal, file []byte, options Options) (string, error) {
-	if err := by.Require(authz.ImportRecords); err != nil {
+	if err := by.Require(ImportRecords); err != nil {
 		return "", err
 	}
 	key, err := store.Read(ctx, s.DB, func(tx *store.Tx) (certs.Signer, error) { return s.Signer(tx, by.Account) })
@@ -147,7 +150,7 @@ func (s *Service) preview(by authz.Principal, id string) *Preview {
 // Get returns one of the user's previews. If the preview has been confirmed, Get returns the submission status of
 // its records instead.
 func (s *Service) Get(ctx context.Context, by authz.Principal, id string) (*Preview, submit.Outcome, error) {
-	if err := by.Require(authz.ImportRecords); err != nil {
+	if err := by.Require(ImportRecords); err != nil {
 		return nil, submit.Outcome{}, err
 	}
 	if preview := s.preview(by, id); preview != nil {

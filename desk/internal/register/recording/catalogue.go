@@ -59,7 +59,7 @@ func group(name string, definitions ...Definition) []Definition {
 
 // Definitions returns every form, in the order in which they are listed.
 func Definitions() []Definition {
-	const technical, commercial, products = authz.RecordTechnical, authz.RecordCommercial, authz.ManageProducts
+	var technical, commercial, products = RecordTechnical, RecordCommercial, authz.ManageProducts
 	return slices.Concat(
 		group("insurance",
 			perVehicle("damage", commercial, damage, "insurance.event/1"),
@@ -82,7 +82,7 @@ func Definitions() []Definition {
 		),
 		group("technical",
 			perVehicle("inspection", technical, inspection, "inspection.result/1"),
-			perVehicle("reading", authz.RecordReadings, singleReading, readingType),
+			perVehicle("reading", RecordReadings, singleReading, readingType),
 			perVehicle("scan", technical, scan, "diagnostic.scan/1"),
 			perVehicle("modification", technical, modification, "modification.declared/1"),
 			perVehicle("part", technical, fittedPart, "part.fitted/1"),
@@ -104,10 +104,10 @@ func Definitions() []Definition {
 				"report.issued/1", "valuation.issued/1", "advice.issued/1", "document.issued/1"),
 			general("grant", authz.ShareVehicles, grant, "access.granted/1"),
 			perVehicle("share", authz.ShareVehicles, shareDocuments, "documents.shared/1"),
-			perVehicle("hold", authz.PlaceHolds, placeHold, "hold.placed/1"),
-			perVehicle("release", authz.PlaceHolds, releaseHold, "hold.released/1"),
-			perVehicle("erase", authz.EraseDocuments, erase, "document.erased/1", "personal.erased/1"),
-			general("outage", authz.RecordReadings, outage, "outage.declared/1"),
+			perVehicle("hold", PlaceHolds, placeHold, "hold.placed/1"),
+			perVehicle("release", PlaceHolds, releaseHold, "hold.released/1"),
+			perVehicle("erase", EraseDocuments, erase, "document.erased/1", "personal.erased/1"),
+			general("outage", RecordReadings, outage, "outage.declared/1"),
 		),
 	)
 }

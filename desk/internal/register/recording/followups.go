@@ -48,7 +48,7 @@ func (c *composer) expect(name, due string) {
 func (s *Service) FollowUps(
 	ctx context.Context, by authz.Principal, sort store.Sort, after string,
 ) (store.Page[FollowUp], error) {
-	scope, err := by.Scope(authz.RecordReadings)
+	scope, err := by.Scope(RecordReadings)
 	if err != nil {
 		return store.Page[FollowUp]{}, err
 	}

@@ -23,6 +23,21 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
+var (
+	// RecordReadings lets a user open the record forms, and enter readings and outages.
+	RecordReadings = authz.Permit("records.readings", authz.Handlers)
+	// RecordTechnical lets a user enter inspections, scans, parts, software and modifications.
+	RecordTechnical = authz.Permit("records.technical",
+		authz.Administrator, authz.Reception, authz.Workshop, authz.Support)
+	// RecordCommercial lets a user enter sales, leases, insurance events and documents.
+	RecordCommercial = authz.Permit("records.commercial",
+		authz.Administrator, authz.Reception, authz.Support, authz.Financier)
+	// PlaceHolds lets a user place and release legal holds.
+	PlaceHolds = authz.Permit("holds.place", authz.Administrator, authz.Support, authz.Arbitrator)
+	// EraseDocuments lets a user erase documents and values on the nodes.
+	EraseDocuments = authz.Permit("documents.erase", authz.Administrator, authz.Arbitrator)
+)
+
 // Service shows and submits the forms.
 type Service struct {
 	DB          *store.DB

@@ -2,7 +2,8 @@ package vehiclefacts
 
 import (
 	"context"
-	"log/slog"
+	"errors"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
@@ -20,17 +21,17 @@ const (
 	priceRetry   = 10 * time.Second // minimum delay before looking for a missing price again
 	priceTimeout = 5 * time.Second
 
-	scheduleInterval = 5 * time.Second
-	scheduleBatch    = 100
+	scheduleBatch = 100
 )
 
-// Collector keeps a Store up to date. All fields are required.
+// Collector keeps a Store up to date.
 type Collector struct {
 	DB     *store.DB
 	Store  *Store
-	Member string // the desk's member
-	Logger *slog.Logger
-	OnSave func(*store.Tx, *Facts) error
+	Member string                          // the desk's member
+	OnSave []func(*store.Tx, *Facts) error // run in the transaction that stores the facts
+
+	warm sync.Once
 }
 
 // Observe is a readmodel.Observer.
@@ -50,7 +51,12 @@ func (c *Collector) Observe(ctx context.Context, node *client.Client, h *readmod
 		if err := c.Store.Save(tx, facts, tx.Now().Add(wait)); err != nil {
 			return err
 		}
-		return c.OnSave(tx, facts)
+		for _, follow := range c.OnSave {
+			if err := follow(tx, facts); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 }
 
@@ -94,23 +100,16 @@ func (c *Collector) addPrices(
 	return wait, nil
 }
 
-// Run loads the clients' vehicles into the cache. It then calls RequestDueReads periodically until ctx ends.
-func (c *Collector) Run(ctx context.Context) {
-	err := c.DB.View(ctx, func(tx *store.Tx) error {
-		const assigned = `SELECT vin, version FROM client_vehicles JOIN vehicle_facts USING (vin) LIMIT ?`
-		_, err := c.Store.query(tx, assigned, cacheCapacity)
-		return err
+// Refresh calls RequestDueReads. The first call also loads the clients' vehicles into the cache.
+func (c *Collector) Refresh(ctx context.Context) (err error) {
+	c.warm.Do(func() {
+		err = c.DB.View(ctx, func(tx *store.Tx) error {
+			const assigned = `SELECT vin, version FROM client_vehicles JOIN vehicle_facts USING (vin) LIMIT ?`
+			_, err := c.Store.query(tx, assigned, cacheCapacity)
+			return err
+		})
 	})
-	for failing := false; ctx.Err() == nil; err = c.RequestDueReads(ctx) {
-		if err != nil && !failing {
-			c.Logger.Warn("cannot refresh fleet data", "err", err)
-		}
-		failing = err != nil
-		select {
-		case <-ctx.Done():
-		case <-time.After(scheduleInterval):
-		}
-	}
+	return errors.Join(err, c.RequestDueReads(ctx))
 }
 
 // RequestDueReads asks the read model for one batch of the histories that are due to be read again.

@@ -84,7 +84,7 @@ func (s *Service) Statement(ctx context.Context, by authz.Principal, customer in
 		if statement.Account, err = AccountOf(tx, customer); err != nil {
 			return statement, err
 		}
-		if statement.Erased && !by.Can(authz.ConfigureBilling) {
+		if statement.Erased && !by.Can(ConfigureBilling) {
 			return Statement{}, errRestricted
 		}
 		statement.Entries, err = store.List(tx, scanEntry, store.Query{

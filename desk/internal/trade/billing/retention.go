@@ -3,12 +3,16 @@ package billing
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
 )
 
@@ -95,10 +99,32 @@ func (d Document) redacted() Document {
 
 // openRestricted checks that the user is responsible for the accounts, and audits the access.
 func openRestricted(tx *store.Tx, by authz.Principal, d Document) error {
-	if !by.Can(authz.ConfigureBilling) {
+	if !by.Can(ConfigureBilling) {
 		return errRestricted
 	}
 	return audit.Record(tx, audit.Event{
 		Account: by.Account, Action: "invoice.restricted_opened", Subject: "invoice/" + d.Number,
 	})
+}
+
+// Notice tells an erased customer which documents are retained.
+func Notice(tx *store.Tx, customer int64) (privacy.Notice, error) {
+	retained, err := retainedOf(tx, customer)
+	if err != nil || retained.Documents == 0 {
+		return privacy.Notice{}, err
+	}
+	return privacy.Notice{Text: retained.Explanation(), URL: fmt.Sprintf("/billing/%d", customer)}, nil
+}
+
+// Export adds an owner's account to the download of personal data.
+func Export(e *privacy.Export) error {
+	const own = ` WHERE customer IN ` + customers.RecordsSQL
+	return errors.Join(
+		e.CustomerRows("billing_terms", `SELECT terms AS terms_json FROM billing_terms`+own),
+		e.CustomerRows("uninvoiced_orders", `SELECT source, net AS net_hundredths FROM billing_reservations`+own),
+		e.CustomerRows("invoices", `SELECT number, outstanding AS outstanding_hundredths, content AS content_json
+			FROM invoices`+own+` ORDER BY id`),
+		e.CustomerRows("account_entries", `SELECT kind, day, reference, amount AS amount_hundredths
+			FROM account_entries`+own+` ORDER BY id`),
+	)
 }

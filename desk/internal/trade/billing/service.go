@@ -10,6 +10,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
+// ConfigureBilling lets a user change the seller's details and spending limits.
+var ConfigureBilling = authz.Permit("billing.configure", authz.Administrator, authz.Financier)
+
 // Service manages customers' accounts. All fields are required.
 type Service struct {
 	DB     *store.DB

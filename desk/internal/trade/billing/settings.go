@@ -85,7 +85,7 @@ func (s *Service) Seller(ctx context.Context, by authz.Principal) (Seller, error
 // SaveSeller replaces the seller's details, provided that seller.Revision is current. Documents that have already
 // been issued do not change.
 func (s *Service) SaveSeller(ctx context.Context, by authz.Principal, seller Seller) error {
-	return s.update(ctx, by, authz.ConfigureBilling, func(tx *store.Tx) error {
+	return s.update(ctx, by, ConfigureBilling, func(tx *store.Tx) error {
 		if err := seller.normalise().Err(); err != nil {
 			return err
 		}
@@ -125,7 +125,7 @@ func (s *Service) SaveTerms(ctx context.Context, by authz.Principal, customer in
 			return errNoSeller
 		case current.Terms.Revision != terms.Revision:
 			return store.ErrConflict
-		case !by.Can(authz.ConfigureBilling):
+		case !by.Can(ConfigureBilling):
 			terms.Limit = current.Terms.Limit
 		}
 		if err := terms.normalise().Err(); err != nil {

@@ -50,7 +50,7 @@ func (op operation) editCart(edit func(*Cart) error) error {
 
 // Get returns the user's cart.
 func (c Carts) Get(ctx context.Context, by authz.Principal) (Cart, error) {
-	return parts.Read(ctx, c.orders.DB, by, authz.OrderParts, func(tx *store.Tx) (Cart, error) {
+	return parts.Read(ctx, c.orders.DB, by, parts.OrderParts, func(tx *store.Tx) (Cart, error) {
 		cart, err := loadCart(tx, by)
 		if err != nil {
 			return cart, err
@@ -86,7 +86,7 @@ type Addition struct {
 // Add adds items to the cart at current prices. The key is an idempotency key. If a superseded part is sold out, its
 // successor is added instead.
 func (c Carts) Add(ctx context.Context, by authz.Principal, key string, a Addition) error {
-	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
+	return c.orders.update(ctx, by, parts.OrderParts, func(op operation) error {
 		_, err := once(op, key, a, func() (int64, error) {
 			items, err := op.itemsOf(a)
 			if err != nil {
@@ -174,7 +174,7 @@ func (c Carts) AcceptPrices(ctx context.Context, by authz.Principal, revision in
 func (c Carts) revise(
 	ctx context.Context, by authz.Principal, revision int64, count int, edit func(int, *Item) error,
 ) error {
-	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
+	return c.orders.update(ctx, by, parts.OrderParts, func(op operation) error {
 		return op.editCart(func(cart *Cart) error {
 			if cart.Revision != revision || len(cart.Items) != count {
 				return store.ErrConflict
@@ -221,7 +221,7 @@ const maxTemplates = 200
 
 // Templates returns the company's templates, sorted by name.
 func (c Carts) Templates(ctx context.Context, by authz.Principal) ([]Template, error) {
-	return parts.Read(ctx, c.orders.DB, by, authz.OrderParts, func(tx *store.Tx) ([]Template, error) {
+	return parts.Read(ctx, c.orders.DB, by, parts.OrderParts, func(tx *store.Tx) ([]Template, error) {
 		return store.All(tx, func(row store.Row) (t Template, err error) {
 			err = row.Scan(&t.ID, &t.Name)
 			return t, err
@@ -232,7 +232,7 @@ func (c Carts) Templates(ctx context.Context, by authz.Principal) ([]Template, e
 // SaveTemplate stores the cart's contents as a new template. A part that is listed for several vehicles is stored
 // once.
 func (c Carts) SaveTemplate(ctx context.Context, by authz.Principal, name string) error {
-	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
+	return c.orders.update(ctx, by, parts.OrderParts, func(op operation) error {
 		cart, err := loadCart(op.tx, by)
 		if err := cmp.Or(err, requireText("name", name, maxLine)); err != nil {
 			return err
@@ -258,7 +258,7 @@ func (c Carts) SaveTemplate(ctx context.Context, by authz.Principal, name string
 
 // DeleteTemplate deletes one of the company's templates, if it exists.
 func (c Carts) DeleteTemplate(ctx context.Context, by authz.Principal, id int64) error {
-	return c.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
+	return c.orders.update(ctx, by, parts.OrderParts, func(op operation) error {
 		return op.tx.Exec(`DELETE FROM order_templates WHERE id = ? AND customer = ?`, id, by.Client)
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
@@ -46,9 +47,9 @@ var errWrongState = i18n.NewError("desk_conflict", i18n.M("parts.error.state"))
 
 // Allows returns nil if a user may apply an action to the order in its current state.
 func (o *Order) Allows(by authz.Principal, action Action) error {
-	supplier := by.Can(authz.SupplyParts)
-	buyer := by.Client == o.Client && by.Can(authz.OrderParts)
-	approver := by.Client == o.Client && by.Can(authz.ApproveOrders) && by.Account != o.Account
+	supplier := by.Can(parts.SupplyParts)
+	buyer := by.Client == o.Client && by.Can(parts.OrderParts)
+	approver := by.Client == o.Client && by.Can(parts.ApproveOrders) && by.Account != o.Account
 	if o.Warranty {
 		approver = supplier
 	}
@@ -79,7 +80,7 @@ func (o *Order) Allows(by authz.Principal, action Action) error {
 
 // Change applies a change to an order. Repeating the call with the same idempotency key has no further effect.
 func (s *Service) Change(ctx context.Context, by authz.Principal, key string, id int64, c Change) (o *Order, err error) {
-	err = s.update(ctx, by, authz.ViewParts, func(op operation) (err error) {
+	err = s.update(ctx, by, parts.ViewParts, func(op operation) (err error) {
 		if o, err = load(op.tx, by, id); err != nil {
 			return err
 		}

@@ -43,7 +43,7 @@ func (l Line) document() ubl.Line {
 // Document returns the UBL despatch advice for a shipment. Shipments are numbered from 1; passing 0 returns the UBL
 // order response instead.
 func (s *Service) Document(ctx context.Context, by authz.Principal, id, shipment int64) ([]byte, error) {
-	return parts.Read(ctx, s.DB, by, authz.ViewParts, func(tx *store.Tx) ([]byte, error) {
+	return parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) ([]byte, error) {
 		o, err := load(tx, by, id)
 		if err != nil || shipment < 0 || shipment > int64(len(o.Shipments)) {
 			return nil, cmp.Or(err, store.ErrNotFound)

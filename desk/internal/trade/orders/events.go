@@ -6,12 +6,12 @@ import (
 	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
-	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 )
 
 // commit saves a new revision of an order, with its receipt, notification and webhook event.
@@ -26,10 +26,10 @@ func (op operation) commit(o *Order, action string) error {
 	notice := notify.Event{
 		Client: o.Client, Kind: notify.Business, Topic: o.source(), State: fmt.Sprint(o.State, len(o.Shipments)),
 		Message: i18n.M("parts.notify.state", "number", o.Number(), "state", o.State.Label()),
-		Path:    Path(o.ID), Permission: authz.ViewParts,
+		Path:    Path(o.ID), Permission: parts.ViewParts,
 	}
 	if o.State == AwaitingApproval {
-		notice.Permission = authz.ApproveOrders
+		notice.Permission = parts.ApproveOrders
 	}
 	change := webhooks.OrderChange{
 		ID: o.ID, Number: o.Number(), Revision: o.Revision, Action: action, State: string(o.State),

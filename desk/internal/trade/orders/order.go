@@ -204,7 +204,7 @@ func save(tx *store.Tx, o *Order) error {
 
 // Get returns an order, or store.ErrNotFound if the user may not see it.
 func (s *Service) Get(ctx context.Context, by authz.Principal, id int64) (*Order, error) {
-	return parts.Read(ctx, s.DB, by, authz.ViewParts, func(tx *store.Tx) (*Order, error) { return load(tx, by, id) })
+	return parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) (*Order, error) { return load(tx, by, id) })
 }
 
 // Filter selects orders. The zero value selects all that the user may see.
@@ -228,7 +228,15 @@ func (s *Service) List(ctx context.Context, by authz.Principal, f Filter) (store
 	if f.Warranty {
 		q.Where += " AND warranty"
 	}
-	return parts.Read(ctx, s.DB, by, authz.ViewParts, func(tx *store.Tx) (store.Page[*Order], error) {
+	return parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) (store.Page[*Order], error) {
 		return store.List(tx, scanOrder, q)
 	})
+}
+
+// Values lists the States, for the description of the API.
+func (State) Values() (names []string) {
+	for _, state := range States {
+		names = append(names, string(state))
+	}
+	return names
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
@@ -19,7 +20,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl/ubltest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -146,7 +146,9 @@ func TestBackOrdersAreFilledOldestFirst(t *testing.T) {
 
 	_, err = f.Requests().Open(f.ctx, rival, "key", RequestDraft{Description: "Grille", Quantity: 1}, []byte("%PDF-1.4\n"))
 	f.must(err)
-	f.must(customers.New(customers.Config{DB: f.DB, OnDelete: f.Erase}).Erase(f.ctx, supplier, rival.Client))
+	erase := func(tx *store.Tx, c privacy.Customer) error { return f.Erase(tx, c.ID) }
+	registry := &privacy.Registry{Features: []privacy.Data{{Erase: erase}}}
+	f.must(customers.New(customers.Config{DB: f.DB, Privacy: registry}).Erase(f.ctx, supplier, rival.Client))
 	f.equal("3 2 0", reserved(third),
 		f.count(`SELECT count(*) FROM part_orders`), f.count(`SELECT count(*) FROM attachments`))
 }

@@ -62,7 +62,7 @@ func (s *Service) Place(ctx context.Context, by authz.Principal, key string, d D
 func (s *Service) submit(
 	ctx context.Context, by authz.Principal, key string, identity, d Draft, prepare func(operation) error,
 ) (o *Order, err error) {
-	if err := by.Require(authz.OrderParts); err != nil {
+	if err := by.Require(parts.OrderParts); err != nil {
 		return nil, err
 	}
 	if d.Test {
@@ -71,7 +71,7 @@ func (s *Service) submit(
 	// Validation errors are reported later, so that a retry succeeds even if the order has become invalid since it
 	// was placed.
 	known, invalid := s.examine(ctx, by, &d)
-	err = s.update(ctx, by, authz.OrderParts, func(op operation) error {
+	err = s.update(ctx, by, parts.OrderParts, func(op operation) error {
 		id, err := once(op, key, identity, func() (int64, error) {
 			if err := cmp.Or(prepare(op), invalid); err != nil {
 				return 0, err

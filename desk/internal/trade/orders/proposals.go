@@ -41,7 +41,7 @@ type Proposal struct {
 
 // Proposals returns a page of proposals for the vehicles in the user's scope.
 func (s *Service) Proposals(ctx context.Context, by authz.Principal, after string) (store.Page[Proposal], error) {
-	visible, err := by.Scope(authz.ViewParts)
+	visible, err := by.Scope(parts.ViewParts)
 	if err != nil {
 		return store.Page[Proposal]{}, err
 	}

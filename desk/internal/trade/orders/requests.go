@@ -102,13 +102,13 @@ func (r *Request) source() string { return fmt.Sprint(requestPrefix, r.ID) }
 func (r *Request) Next(by authz.Principal) []Stage {
 	switch {
 	case r.Stage.finished():
-	case by.Can(authz.SupplyParts) && r.Order == 0:
+	case by.Can(parts.SupplyParts) && r.Order == 0:
 		steps := []Stage{Requested, Ordered, InImport, Customs, Available, Refused}
 		return steps[slices.Index(steps, r.Stage)+1:]
-	case by.Can(authz.SupplyParts):
+	case by.Can(parts.SupplyParts):
 		steps := []Stage{Requested, Accepted, Credited, Refused}
 		return steps[slices.Index(steps, r.Stage)+1:]
-	case by.Can(authz.OrderParts) && (r.Stage == Requested || r.Stage == Accepted):
+	case by.Can(parts.OrderParts) && (r.Stage == Requested || r.Stage == Accepted):
 		return []Stage{Withdrawn}
 	}
 	return nil
@@ -127,14 +127,14 @@ func loadRequest(tx *store.Tx, by authz.Principal, id int64) (*Request, error) {
 
 // Get returns a request, or store.ErrNotFound if the user may not see it.
 func (q Requests) Get(ctx context.Context, by authz.Principal, id int64) (*Request, error) {
-	return parts.Read(ctx, q.orders.DB, by, authz.ViewParts, func(tx *store.Tx) (*Request, error) {
+	return parts.Read(ctx, q.orders.DB, by, parts.ViewParts, func(tx *store.Tx) (*Request, error) {
 		return loadRequest(tx, by, id)
 	})
 }
 
 // File returns a request's attachment, or store.ErrNotFound.
 func (q Requests) File(ctx context.Context, by authz.Principal, id int64) (attachments.Attachment, error) {
-	return parts.Read(ctx, q.orders.DB, by, authz.ViewParts, func(tx *store.Tx) (attachments.Attachment, error) {
+	return parts.Read(ctx, q.orders.DB, by, parts.ViewParts, func(tx *store.Tx) (attachments.Attachment, error) {
 		r, err := loadRequest(tx, by, id)
 		if err != nil {
 			return attachments.Attachment{}, err
@@ -146,7 +146,7 @@ func (q Requests) File(ctx context.Context, by authz.Principal, id int64) (attac
 // List returns a page of the open requests, oldest first. If finished is true, it returns the finished requests
 // instead, newest first.
 func (q Requests) List(ctx context.Context, by authz.Principal, finished bool, after string) (store.Page[*Request], error) {
-	return parts.Read(ctx, q.orders.DB, by, authz.ViewParts, func(tx *store.Tx) (store.Page[*Request], error) {
+	return parts.Read(ctx, q.orders.DB, by, parts.ViewParts, func(tx *store.Tx) (store.Page[*Request], error) {
 		return store.List(tx, scanRequest, store.Query{
 			Select: requestColumns, From: "part_requests", Where: "finished = ? AND " + scope(by), Args: []any{finished},
 			Key: []string{"id"}, Descending: finished, After: after,
@@ -163,7 +163,7 @@ func (q Requests) Open(
 		Draft RequestDraft
 		File  [sha256.Size]byte
 	}{d, sha256.Sum256(file)}
-	err = q.orders.update(ctx, by, authz.OrderParts, func(op operation) (err error) {
+	err = q.orders.update(ctx, by, parts.OrderParts, func(op operation) (err error) {
 		id, err = once(op, key, identity, func() (int64, error) { return op.openRequest(d, file) })
 		return err
 	})
@@ -243,7 +243,7 @@ type Step struct {
 
 // Advance moves a request to another stage. Repeating the call with the same idempotency key has no further effect.
 func (q Requests) Advance(ctx context.Context, by authz.Principal, key string, id int64, step Step) error {
-	return q.orders.update(ctx, by, authz.OrderParts, func(op operation) error {
+	return q.orders.update(ctx, by, parts.OrderParts, func(op operation) error {
 		r, err := loadRequest(op.tx, by, id)
 		if err != nil {
 			return err
@@ -257,7 +257,7 @@ func (op operation) advanceRequest(r *Request, step Step) error {
 	if !slices.Contains(r.Next(op.by), step.Stage) {
 		return errWrongState
 	}
-	if step.Reply != "" && !op.by.Can(authz.SupplyParts) {
+	if step.Reply != "" && !op.by.Can(parts.SupplyParts) {
 		return authz.ErrForbidden
 	}
 	err := checkText("reply", step.Reply, maxText)
@@ -345,7 +345,7 @@ func (op operation) commitRequest(r *Request, action string) error {
 		op.Notify(op.tx, notify.Event{
 			Client: r.Client, Kind: notify.Business, Topic: r.source(), State: string(r.Stage),
 			Message: i18n.M("parts.notify.request", "number", r.Number(), "state", r.Stage.Label()),
-			Path:    RequestPath(r.ID), Permission: authz.ViewParts,
+			Path:    RequestPath(r.ID), Permission: parts.ViewParts,
 		}),
 	)
 }

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
@@ -102,7 +102,7 @@ func (op operation) fillBackOrders(part int64) error {
 			return err
 		}
 		err = errors.Join(save(op.tx, o), op.Notify(op.tx, notify.Event{
-			Client: o.Client, Kind: notify.Business, Path: Path(o.ID), Permission: authz.ViewParts,
+			Client: o.Client, Kind: notify.Business, Path: Path(o.ID), Permission: parts.ViewParts,
 			// Use the time as the state, so that every stock booking produces a new notification.
 			Topic: fmt.Sprint(o.source(), "/", part), State: op.tx.Now().Format(time.RFC3339Nano),
 			Message: i18n.M("parts.notify.arrived", "part", l.Number, "number", o.Number()),

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
@@ -81,7 +82,7 @@ var errKeyReused = i18n.NewError("desk_conflict", i18n.M("parts.error.key_reused
 // once runs the given function at most once for each idempotency key. If the key was already used with the same
 // input, it returns the earlier result.
 func once[T any](op operation, key string, input T, run func() (int64, error)) (result int64, err error) {
-	if key == "" || !parts.IsText(key, 2*maxLine) {
+	if key == "" || !form.IsText(key, 2*maxLine) {
 		return 0, form.Errors{"Idempotency-Key": i18n.M("parts.error.text", "limit", 2*maxLine)}
 	}
 	encoded, err := json.Marshal(input)
@@ -122,7 +123,7 @@ const clientName = `coalesce((SELECT name FROM customers WHERE customers.id = cu
 
 // checkText validates optional text, which may have several lines.
 func checkText(field, text string, limit int) error {
-	if !parts.IsText(strings.NewReplacer("\r", "", "\n", " ", "\t", " ").Replace(text), limit) {
+	if !form.IsText(strings.NewReplacer("\r", "", "\n", " ", "\t", " ").Replace(text), limit) {
 		return form.Errors{field: i18n.M("parts.error.text", "limit", limit)}
 	}
 	return nil
@@ -167,9 +168,21 @@ func (s *Service) Erase(tx *store.Tx, customer int64) error {
 	} {
 		err = cmp.Or(err, tx.Exec(`DELETE FROM `+name+` WHERE customer = ?`, customer))
 	}
+	err = cmp.Or(err, tx.Exec(`DELETE FROM shortcuts WHERE account IN (SELECT id FROM accounts WHERE client = ?)`, customer))
 	op := operation{Service: s, tx: tx} // no calendar is needed, because the steps below compute no dates
 	for _, o := range open {
 		err = cmp.Or(err, op.release(o), op.passOn(o))
 	}
 	return err
+}
+
+// Export adds the user's own cart, shortcuts and orders to the download of personal data.
+func Export(e *privacy.Export) error {
+	const ownCompany = `customer = (SELECT client FROM accounts WHERE id = ?1)`
+	return errors.Join(
+		e.AccountRows("cart", `SELECT items AS items_json FROM carts WHERE account = ?`),
+		e.AccountRows("shortcuts", `SELECT names AS names_json FROM shortcuts WHERE account = ?`),
+		e.AccountRows("parts_orders", `SELECT id, state, detail ->> 'day' AS date FROM part_orders
+			WHERE `+ownCompany+` AND detail ->> 'account' = ?1 ORDER BY id`),
+	)
 }

@@ -60,7 +60,7 @@ type Settings struct {
 
 // Settings returns the conditions that apply to a user.
 func (s *Service) Settings(ctx context.Context, by authz.Principal) (Settings, error) {
-	return parts.Read(ctx, s.DB, by, authz.ViewParts, func(tx *store.Tx) (settings Settings, err error) {
+	return parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) (settings Settings, err error) {
 		catalogue, err := parts.Current(tx)
 		if err != nil {
 			return settings, err
@@ -79,7 +79,7 @@ func (s *Service) Settings(ctx context.Context, by authz.Principal) (Settings, e
 
 // SetTariff changes the terms of a delivery method for future orders.
 func (s *Service) SetTariff(ctx context.Context, by authz.Principal, t Tariff) error {
-	return s.update(ctx, by, authz.PriceParts, func(op operation) error {
+	return s.update(ctx, by, parts.PriceParts, func(op operation) error {
 		if t.Fee < 0 || t.Fee > parts.MaxPrice {
 			return form.Errors{"fee": i18n.M("form.invalid_amount")}
 		}

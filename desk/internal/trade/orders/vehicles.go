@@ -24,8 +24,8 @@ type Histories struct {
 }
 
 func (h Histories) discloses(ctx context.Context, by authz.Principal, vin string) bool {
-	return by.RequireVehicle(authz.ViewParts, vin) == nil ||
-		by.Can(authz.ViewParts) && slices.Contains(h.Log.Host(ctx).Kinds, "MFR")
+	return by.RequireVehicle(parts.ViewParts, vin) == nil ||
+		by.Can(parts.ViewParts) && slices.Contains(h.Log.Host(ctx).Kinds, "MFR")
 }
 
 // Model implements Vehicles. While the log is unavailable, it reports the model as unknown, so that orders can still

@@ -21,7 +21,7 @@ const maxBooked = 1_000_000 // maximum quantity of one item in a booking
 // SaveWarehouse adds a warehouse. If a warehouse with that name exists, it updates that warehouse's delivery time
 // instead.
 func (s *Service) SaveWarehouse(ctx context.Context, by authz.Principal, w stock.Warehouse) error {
-	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
+	return s.update(ctx, by, parts.SupplyParts, func(op operation) error {
 		if err := cmp.Or(requireText("name", w.Name, maxLine), checkRange("days", w.Days, 0, parts.MaxDays)); err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func ParseStock(data []byte) (items []BookedItem, err error) {
 
 // Book records a stock booking atomically and fills back orders. The key is an idempotency key.
 func (s *Service) Book(ctx context.Context, by authz.Principal, key string, b Booking) error {
-	return s.update(ctx, by, authz.SupplyParts, func(op operation) error {
+	return s.update(ctx, by, parts.SupplyParts, func(op operation) error {
 		_, err := once(op, key, b, func() (int64, error) { return 0, op.book(b) })
 		return err
 	})
@@ -143,7 +143,7 @@ func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
 func (s *Service) Movements(
 	ctx context.Context, by authz.Principal, part int64, after string,
 ) (store.Page[stock.Movement], error) {
-	return parts.Read(ctx, s.DB, by, authz.SupplyParts, func(tx *store.Tx) (store.Page[stock.Movement], error) {
+	return parts.Read(ctx, s.DB, by, parts.SupplyParts, func(tx *store.Tx) (store.Page[stock.Movement], error) {
 		return stock.Movements(tx, part, after)
 	})
 }

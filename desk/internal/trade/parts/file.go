@@ -180,11 +180,11 @@ func parsePart(row Row, currency string) (Part, error) {
 		Successor: row.Get("superseded_by"), Oversized: oversized, LeadDays: lead, Wear: Wear(row.Get("wear")),
 	}
 	switch {
-	case Key(p.Number) == "" || !IsText(p.Number, maxCode):
+	case Key(p.Number) == "" || !form.IsText(p.Number, maxCode):
 		return p, row.Invalid("number", i18n.M("parts.error.text", "limit", maxCode))
 	case roundedOff.MatchString(p.Number):
 		return p, row.Invalid("number", i18n.M("parts.error.rounded"))
-	case p.Name == "" || !IsText(p.Name, maxName):
+	case p.Name == "" || !form.IsText(p.Name, maxName):
 		return p, row.Invalid("name", i18n.M("parts.error.text", "limit", maxName))
 	case !priceOK || p.Price < 0 || p.Price > MaxPrice || threePlaces.MatchString(row.Get("price")):
 		return p, row.Invalid("price", i18n.M("form.invalid_amount"))
@@ -192,9 +192,9 @@ func parsePart(row Row, currency string) (Part, error) {
 		return p, row.Invalid("price", i18n.M("parts.error.choice", "choices", currency))
 	case !fitsOK:
 		return p, row.Invalid("fits", i18n.M("parts.error.example", "example", "Renault Clio:2019-2024 | Peugeot 2008"))
-	case !IsText(p.Successor, maxCode):
+	case !form.IsText(p.Successor, maxCode):
 		return p, row.Invalid("superseded_by", i18n.M("parts.error.text", "limit", maxCode))
-	case !IsText(p.Group, maxCode):
+	case !form.IsText(p.Group, maxCode):
 		return p, row.Invalid("group", i18n.M("parts.error.text", "limit", maxCode))
 	case !unitCode.MatchString(p.Unit):
 		return p, row.Invalid("unit", i18n.M("parts.error.example", "example", "LTR"))
@@ -214,7 +214,7 @@ func parseFitments(text string) (fits []Fitment, ok bool) {
 	for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '|' || r == ';' }) {
 		model, years, _ := strings.Cut(item, ":")
 		match := yearRange.FindStringSubmatch(strings.TrimSpace(years))
-		if match == nil || Key(model) == "" || !IsText(model, maxName) {
+		if match == nil || Key(model) == "" || !form.IsText(model, maxName) {
 			return nil, false
 		}
 		f := Fitment{Model: strings.TrimSpace(model)}

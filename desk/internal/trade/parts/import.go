@@ -32,7 +32,7 @@ const (
 // Import publishes a CSV or XLSX file as the next version. If the file changes nothing, it returns the current
 // version, so a retry is harmless.
 func (s *Service) Import(ctx context.Context, by authz.Principal, mode Mode, data []byte) (Version, error) {
-	if err := by.Require(authz.PriceParts); err != nil {
+	if err := by.Require(PriceParts); err != nil {
 		return Version{}, err
 	}
 	if mode != Update && mode != Replace {

@@ -4,15 +4,28 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+)
+
+var (
+	// ViewParts lets a user see the catalogue, prices and orders, and create API tokens.
+	ViewParts = authz.Permit("parts.view",
+		authz.CompanyUsers, authz.Administrator, authz.Reception, authz.Support, authz.Financier)
+	// OrderParts lets a user place, change and return orders.
+	OrderParts = authz.Permit("parts.order",
+		authz.Administrator, authz.Reception, authz.Support, authz.ClientAdministrator, authz.ClientCustomer)
+	// ApproveOrders lets a user approve a colleague's order.
+	ApproveOrders = authz.Permit("parts.approve",
+		authz.Administrator, authz.Financier, authz.ClientAdministrator, authz.ClientFinancier)
+	// SupplyParts lets a user book stock, ship orders and decide requests.
+	SupplyParts = authz.Permit("parts.supply", authz.Administrator, authz.Reception, authz.Support)
+	// PriceParts lets a user import the catalogue, and set discounts and delivery terms.
+	PriceParts = authz.Permit("parts.price", authz.Administrator, authz.Support)
 )
 
 // Piece is the UN/ECE code of the default unit of sale.
@@ -77,12 +90,6 @@ func (p Part) Suits(m Model) bool {
 // Key normalises a part number or model name by converting it to lower case and removing separators.
 func Key(text string) string { return search.Normalise(text) }
 
-// IsText reports whether text is valid UTF-8 of at most limit characters, without control characters.
-func IsText(text string, limit int) bool {
-	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= limit &&
-		!strings.ContainsFunc(text, unicode.IsControl)
-}
-
 // Config holds the dependencies of a Service.
 type Config struct {
 	DB *store.DB
@@ -128,7 +135,7 @@ func Current(tx *store.Tx) (Version, error) {
 
 // Versions returns a page of the published versions, newest first.
 func (s *Service) Versions(ctx context.Context, by authz.Principal, after string) (store.Page[Version], error) {
-	return Read(ctx, s.cfg.DB, by, authz.PriceParts, func(tx *store.Tx) (store.Page[Version], error) {
+	return Read(ctx, s.cfg.DB, by, PriceParts, func(tx *store.Tx) (store.Page[Version], error) {
 		return store.List(tx, scanVersion, store.Query{
 			Select: versionColumns, From: "catalogue_versions", Where: "true",
 			Key: []string{"version"}, Descending: true, After: after,

@@ -101,7 +101,7 @@ type Detail struct {
 
 // Get returns a part at the user's price.
 func (s *Service) Get(ctx context.Context, by authz.Principal, number string) (Detail, error) {
-	return Read(ctx, s.cfg.DB, by, authz.ViewParts, func(tx *store.Tx) (d Detail, err error) {
+	return Read(ctx, s.cfg.DB, by, ViewParts, func(tx *store.Tx) (d Detail, err error) {
 		version, err := Current(tx)
 		if err != nil {
 			return d, err
@@ -140,7 +140,7 @@ func (s *Service) Contracts(ctx context.Context, by authz.Principal, after strin
 		err = row.Scan(&c.Client, &c.Name, store.JSON(&c.Rates))
 		return c, err
 	}
-	return Read(ctx, s.cfg.DB, by, authz.PriceParts, func(tx *store.Tx) (store.Page[Contract], error) {
+	return Read(ctx, s.cfg.DB, by, PriceParts, func(tx *store.Tx) (store.Page[Contract], error) {
 		return store.List(tx, scan, store.Query{
 			Select: "id, name, (SELECT json_group_object(part_group, rate) FROM contract_discounts WHERE customer = id)",
 			From:   "clients JOIN customers ON id = customer", Where: "kind = 'company'",
@@ -152,13 +152,13 @@ func (s *Service) Contracts(ctx context.Context, by authz.Principal, after strin
 // SetDiscount sets a client's rate for a discount group, in hundredths of a per cent. It does not affect orders that
 // have already been placed.
 func (s *Service) SetDiscount(ctx context.Context, by authz.Principal, client int64, group string, rate int64) error {
-	if err := by.Require(authz.PriceParts); err != nil {
+	if err := by.Require(PriceParts); err != nil {
 		return err
 	}
 	if rate < 0 || rate > fullRate {
 		return form.Errors{"discount": i18n.M("parts.error.percent")}
 	}
-	if !IsText(group, maxCode) {
+	if !form.IsText(group, maxCode) {
 		return form.Errors{"group": i18n.M("parts.error.text", "limit", maxCode)}
 	}
 	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {

@@ -35,8 +35,8 @@ type Query struct {
 
 // Search returns a page of parts at the user's prices. A part whose number equals the text comes first.
 func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (store.Page[Offer], error) {
-	return Read(ctx, s.cfg.DB, by, authz.ViewParts, func(tx *store.Tx) (page store.Page[Offer], err error) {
-		if !IsText(q.Text, maxName) {
+	return Read(ctx, s.cfg.DB, by, ViewParts, func(tx *store.Tx) (page store.Page[Offer], err error) {
+		if !form.IsText(q.Text, maxName) {
 			return page, form.Errors{"q": i18n.M("parts.error.text", "limit", maxName)}
 		}
 		version, err := Current(tx)

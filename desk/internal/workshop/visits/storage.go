@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
@@ -154,4 +155,16 @@ func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []st
 		}
 	}
 	return eraseMentions(tx, customer)
+}
+
+// Export adds an owner's bookings and visits to the download of personal data. It omits the notes of a visit that has
+// also had another customer, because they may describe that person.
+func Export(e *privacy.Export) error {
+	const own = customers.RecordsSQL
+	return e.CustomerRows("visits", `SELECT vehicle AS vin, created_at, nullif(input ->> 'order', '') AS "order",
+			nullif(stage, '') AS stage, nullif(expected, '') AS expected, input -> 'lines' AS lines_json,
+			CASE WHEN coalesce(customer, ?1) IN `+own+` AND coalesce(booked_by, ?1) IN `+own+` AND NOT EXISTS (
+				SELECT 1 FROM visit_former_customers f WHERE f.visit = visits.id AND f.customer NOT IN `+own+`
+			) THEN input ->> 'notes' END AS notes
+		FROM visits WHERE customer IN `+own+` OR booked_by IN `+own+` ORDER BY id`)
 }

@@ -14,12 +14,14 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/factimport"
+	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/handovers"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/identity"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/profiles"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
+	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
@@ -59,8 +61,16 @@ func New(t testing.TB) *Fixture {
 	f.jobs = jobs.New(f.DB, slog.New(slog.DiscardHandler))
 	f.Handovers = handovers.New(f.DB, f.jobs, webhooks.New(webhooks.Config{DB: f.DB}))
 	f.Consent = &consent.Service{DB: f.DB, OnWithdraw: handovers.Withdraw}
-	f.Customers = customers.New(customers.Config{DB: f.DB, OnDelete: handovers.Erase})
-	f.Identity = &identity.Service{DB: f.DB, Consent: f.Consent}
+	registry := &privacy.Registry{Features: []privacy.Data{
+		{Merge: facts.Merge, Unmerge: facts.Unmerge},
+		{
+			Erase: func(tx *store.Tx, c privacy.Customer) error { return handovers.Erase(tx, c.ID) },
+			Merge: handovers.Merge, Unmerge: handovers.Unmerge,
+		},
+		{Merge: f.Consent.Merge, Unmerge: consent.Unmerge},
+	}}
+	f.Customers = customers.New(customers.Config{DB: f.DB, Privacy: registry})
+	f.Identity = &identity.Service{DB: f.DB, Privacy: registry}
 	f.Imports = &factimport.Service{
 		DB: f.DB, Consent: f.Consent, Currency: func(context.Context) (string, error) { return "EUR", nil },
 	}

@@ -7,7 +7,7 @@ CREATE TABLE accounts (
     email          TEXT,
     client         INTEGER NOT NULL DEFAULT 0, -- the customer to which a portal account belongs
     role           TEXT NOT NULL DEFAULT '',
-    approval_limit TEXT, -- money.Amount as JSON
+    approval_limit TEXT, -- scalar.Amount as JSON
     vehicles       TEXT, -- JSON object: vehicle ID to the time of its assignment
     language       TEXT NOT NULL DEFAULT '',
     revision       INTEGER NOT NULL DEFAULT 1,

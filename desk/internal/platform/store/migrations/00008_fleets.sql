@@ -21,7 +21,7 @@ END;
 CREATE TABLE fleet_settings (
     customer       INTEGER PRIMARY KEY REFERENCES clients ON DELETE CASCADE,
     revision       INTEGER NOT NULL,
-    approval_limit TEXT NOT NULL, -- money.Amount as JSON
+    approval_limit TEXT NOT NULL, -- scalar.Amount as JSON
     downtime_cost  TEXT NOT NULL  -- likewise, per vehicle and day
 ) STRICT;
 

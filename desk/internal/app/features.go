@@ -1,0 +1,62 @@
+package app
+
+import (
+	"github.com/milepost-log/milepost/desk/internal/cases"
+	"github.com/milepost-log/milepost/desk/internal/clients"
+	"github.com/milepost-log/milepost/desk/internal/customerdata"
+	"github.com/milepost-log/milepost/desk/internal/platform"
+	"github.com/milepost-log/milepost/desk/internal/register"
+	"github.com/milepost-log/milepost/desk/internal/trade"
+	"github.com/milepost-log/milepost/desk/internal/workshop"
+)
+
+// build creates the services of the areas from the bottom up, and lists the features. A feature stands after those
+// whose data it builds on.
+func (d *Desk) build(cfg platform.Config, checker bool) {
+	platformArea := platform.New(cfg)
+	registerArea := register.New(platformArea)
+	workshopArea := workshop.New(registerArea)
+	casesArea := cases.New(workshopArea)
+	tradeArea := trade.New(casesArea)
+	clientsArea := clients.New(tradeArea)
+	d.Area = customerdata.New(clientsArea)
+
+	d.Features = []platform.Feature{
+		platform.Accounts(platformArea),
+		platform.Submissions(),
+		platform.Receipts(platformArea),
+		platform.Notifications(),
+		platform.Webhooks(),
+		platform.Status(platformArea),
+
+		register.Customers(registerArea),
+		register.Clients(registerArea),
+		register.Vehicles(registerArea, checker),
+		register.Records(registerArea),
+		register.Recalls(registerArea),
+		register.Imports(registerArea),
+
+		workshop.Visits(workshopArea),
+
+		cases.Casework(casesArea),
+		cases.Oversight(casesArea),
+
+		trade.Billing(tradeArea),
+		trade.Parts(tradeArea),
+
+		clients.Portal(clientsArea),
+		clients.Fleets(clientsArea),
+		clients.Forecasts(clientsArea),
+		clients.Damage(clientsArea),
+		clients.Help(clientsArea),
+
+		customerdata.Facts(d.Area),
+		customerdata.Flows(d.Area),
+		customerdata.Consent(d.Area),
+		customerdata.Identity(d.Area),
+		customerdata.Profiles(d.Area),
+		customerdata.Segments(d.Area),
+
+		today(d),
+	}
+}

@@ -1,0 +1,26 @@
+// Package cases is the area of the desk for warranty claims, corrections, disputes and the auditors' statistics.
+package cases
+
+import (
+	"github.com/milepost-log/milepost/desk/internal/cases/casework"
+	"github.com/milepost-log/milepost/desk/internal/cases/oversight"
+	"github.com/milepost-log/milepost/desk/internal/workshop"
+)
+
+// Area holds the services of this area and of those below it.
+type Area struct {
+	*workshop.Area
+	Cases     *casework.Service
+	Oversight *oversight.Service
+}
+
+// New builds the services.
+func New(below *workshop.Area) *Area {
+	a := &Area{Area: below}
+	a.Cases = casework.New(casework.Config{
+		DB: a.DB, Log: a.Log, Model: a.Model, Submit: a.Submit, Attachments: a.Attachments, Visits: a.Visits,
+		AccountName: a.Auth.Name,
+	})
+	a.Oversight = oversight.New(a.DB, a.Log, a.Model, a.Jobs)
+	return a
+}

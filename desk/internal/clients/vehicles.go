@@ -1,0 +1,161 @@
+package clients
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/milepost-log/milepost/desk/internal/clients/selfservice"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+)
+
+// vehiclePages serves each vehicle's page, its repair orders and the requests that its owner can make.
+type vehiclePages struct{ *Area }
+
+func (p vehiclePages) routes() []ui.Route {
+	const maxUpload = ui.MaxFileBytes + 2*ui.MaxFormBytes
+	book, receipt := p.serveRequest(p.SelfService.Booking), p.serveRequest(p.SelfService.Receipt)
+	correction := p.serveRequest(p.SelfService.Correction)
+	return []ui.Route{
+		ui.Handle("GET /cars/{vin}", authz.UsePortal, ui.WithVIN(p.card)),
+		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, ui.WithVIN(p.share)),
+		ui.Handle("GET /cars/{vin}/book", authz.RequestService, book),
+		ui.Handle("POST /cars/{vin}/book", authz.RequestService, book),
+		ui.Handle("GET /cars/{vin}/receipt", authz.RequestService, receipt),
+		ui.Handle("POST /cars/{vin}/receipt", authz.RequestService, receipt).WithUploads(maxUpload),
+		ui.Handle("GET /cars/{vin}/correction", authz.RequestService, correction),
+		ui.Handle("POST /cars/{vin}/correction", authz.RequestService, correction).WithUploads(maxUpload),
+		ui.Handle("GET /repairs/{id}", authz.UsePortal, p.repair),
+		ui.Handle("POST /repairs/{id}", authz.RequestService, p.decide),
+	}
+}
+
+type ownedVehicleView struct {
+	*vehicles.Card
+	Activity           selfservice.Activity
+	Path               string
+	Filter             vehicles.Filter
+	Pager, RepairPager ui.Pager
+
+	NoHistory bool // the host cannot read the vehicle's history yet
+	Sent      bool // the user has just added a record
+
+	CanRequest, CanSeeCosts bool
+}
+
+func (p vehiclePages) card(r *ui.Request, vin string) (err error) {
+	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // an invalid value disables the filter
+	view := ownedVehicleView{
+		Path: vehicles.Path(vin), Sent: r.FormValue("sent") != "",
+		CanRequest:  r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
+		CanSeeCosts: r.Principal.Can(authz.ViewInvoices),
+		Filter: vehicles.Filter{
+			Work: r.FormValue("work"), From: r.FormValue("from"), To: r.FormValue("to"), CostOver: costOver,
+			After: r.FormValue("after"),
+		},
+	}
+	view.Card, err = p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, view.Filter)
+	if errors.Is(err, vehicles.ErrUnknown) {
+		view.Card, view.NoHistory = &vehicles.Card{VIN: vin}, true
+	} else if err != nil {
+		return err
+	}
+	if view.Activity, err = p.SelfService.Activity(r.Context(), r.Principal, vin, r.FormValue("repairs")); err != nil {
+		return err
+	}
+	view.Pager, view.RepairPager = r.Pager("after", view.Timeline.Next), r.Pager("repairs", view.Activity.Repairs.Next)
+	return r.Render(http.StatusOK, ui.Page{Template: "portal-card", Title: i18n.Raw(view.Title()), Section: "home"}, view)
+}
+
+func (p vehiclePages) share(r *ui.Request, vin string) error {
+	seenAtAdmission := []string{"contract"}
+	if r.Principal.Role == authz.Owner {
+		seenAtAdmission = []string{"registration", "identity"}
+	}
+	link, err := p.Vehicles.Share(r.Context(), r.Principal, vin, seenAtAdmission)
+	if err != nil {
+		return err
+	}
+	page := ui.Page{Template: "share", Title: i18n.M("share.scan"), Section: "home", URL: vehicles.Path(vin)}
+	return r.Render(http.StatusOK, page, link)
+}
+
+type requestOpener func(ctx context.Context, by authz.Principal, vin string) (selfservice.Request, error)
+
+// serveRequest returns a handler that shows and submits the form for an owner's request. Only a dealer's portal has
+// these forms.
+func (p vehiclePages) serveRequest(open requestOpener) ui.Handler {
+	return ui.WithVIN(func(r *ui.Request, vin string) error {
+		if !r.HostIs("DLR") {
+			return ui.ErrNotFound
+		}
+		// Read the form before checking ownership, because the vehicle could be sold during a slow upload.
+		posted, err := r.ReadForm()
+		if err != nil {
+			return err
+		}
+		request, err := open(r.Context(), r.Principal, vin)
+		if err != nil {
+			return err
+		}
+		view := form.View{Spec: request.Spec, ID: drafts.NewID(p.Now())}
+		if r.Method == http.MethodPost {
+			posted.Values.Set("language", string(r.Printer.Language))
+			result, err := request.Send(r.Context(), posted)
+			switch errs, invalid := errors.AsType[form.Errors](err); {
+			case invalid:
+				view.Values, view.Errors = posted.Values, errs
+			case err != nil:
+				return err
+			case result.Pending:
+				return renderMessage(r, i18n.M("queued.title"), i18n.M("portal.queued"))
+			default:
+				return r.Redirect(result.Path)
+			}
+		}
+		return renderSingleForm(r, view, i18n.M("vehicle.vin", "vin", vin))
+	})
+}
+
+type repairView struct {
+	Order     *visits.Visit
+	Status    i18n.Message
+	Bill      visits.Bill // empty while the workshop is still preparing the estimate
+	CanDecide bool
+}
+
+func (p vehiclePages) repair(r *ui.Request) error {
+	order, err := p.SelfService.Repair(r.Context(), r.Principal, r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	view := repairView{
+		Order: order, Status: selfservice.DescribeProgress(order.Progress),
+		CanDecide: order.Stage == visits.AwaitingApproval && r.Principal.Can(authz.RequestService),
+	}
+	prepared := !slices.Contains([]visits.Stage{visits.Booked, visits.Diagnosing, visits.Cancelled}, order.Stage)
+	if view.CanDecide || prepared && r.Principal.Can(authz.ViewInvoices) {
+		view.Bill = order.Bill()
+	}
+	return r.Render(http.StatusOK, ui.Page{Template: "portal-repair", Title: i18n.M("portal.repair.title"), Section: "home"}, view)
+}
+
+func (p vehiclePages) decide(r *ui.Request) error {
+	id, decision := r.PathValue("id"), r.PostFormValue("decision")
+	revision, err := strconv.ParseInt(r.PostFormValue("revision"), 10, 64)
+	if err != nil || decision != "approve" && decision != "decline" {
+		return drafts.ErrInvalidForm
+	}
+	if err := p.SelfService.Decide(r.Context(), r.Principal, id, revision, decision == "approve"); err != nil {
+		return err
+	}
+	return r.Redirect(selfservice.RepairPath(id))
+}

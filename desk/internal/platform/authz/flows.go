@@ -1,4 +1,0 @@
-package authz
-
-// ManageFlows lets staff configure the data flows between business functions, and the destinations of webhooks.
-const ManageFlows Permission = "flows.manage"

@@ -1,0 +1,71 @@
+package platform
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+)
+
+// receiptPages serves the receipts of audit events.
+type receiptPages struct{ *Area }
+
+func (p receiptPages) routes(view authz.Permission) []ui.Route {
+	return []ui.Route{
+		ui.Handle("GET /receipts/{receipt}", view, p.showReceipt),
+		ui.Handle("GET /receipts/{receipt}/file", view, p.downloadReceipt),
+	}
+}
+
+func actionLabel(event receipts.Event) i18n.Message {
+	if id := "audit." + event.Action; i18n.Has(id) {
+		return i18n.M(id)
+	}
+	return i18n.Raw(event.Action)
+}
+
+func anchorCell(event receipts.Event) ui.Cell {
+	if event.Anchored() {
+		return ui.Cell{Tone: "good", Text: i18n.M("receipts.anchored")}
+	}
+	return ui.Cell{Tone: "wait none", Text: i18n.M("receipts.pending")}
+}
+
+func (p receiptPages) listReceipts(r *ui.Request) error {
+	events, err := p.Receipts.List(r.Context(), r.Principal, r.FormValue("after"))
+	if err != nil {
+		return err
+	}
+	list := ui.NewTable(r.Pager("after", events.Next),
+		i18n.M("activity.action"), i18n.M("activity.time"), i18n.M("column.state"))
+	for _, event := range events.Items {
+		list.Rows = append(list.Rows, []ui.Cell{
+			{Text: actionLabel(event), URL: receipts.Path(event.ID)}, {Text: i18n.Value(event.At)}, anchorCell(event),
+		})
+	}
+	return r.Render(http.StatusOK, r.Page("event-receipts", "billing", i18n.M("receipts.all")), list)
+}
+
+func (p receiptPages) showReceipt(r *ui.Request) error {
+	event, err := p.Receipts.Get(r.Context(), r.Principal, r.PathID("receipt"))
+	if err != nil {
+		return err
+	}
+	view := struct {
+		receipts.Event
+		Status ui.Cell
+	}{event, anchorCell(event)}
+	return r.Render(http.StatusOK, r.Page("event-receipt", "billing", i18n.M("receipts.title")), view)
+}
+
+func (p receiptPages) downloadReceipt(r *ui.Request) error {
+	id := r.PathID("receipt")
+	file, err := p.Receipts.File(r.Context(), r.Principal, id)
+	if err != nil {
+		return err
+	}
+	return r.Download(fmt.Sprintf("%d.milereceipt", id), "application/octet-stream", file)
+}

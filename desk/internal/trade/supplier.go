@@ -1,0 +1,150 @@
+package trade
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/trade/orders"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+)
+
+func tableField(layout parts.Layout) form.Field {
+	f := required("file", form.File)
+	f.Accept = ".csv,.tsv,.txt,.xlsx,.gz"
+	f.Help = i18n.M("parts.file.help", "columns", layout.Required)
+	return f
+}
+
+func bookingKind() form.Field {
+	return choice("kind", options("movement.", stock.Received, stock.Counted))
+}
+
+func (p shopPages) book(r *ui.Request, in input, items ...orders.BookedItem) error {
+	booking := orders.Booking{Kind: stock.Kind(in.text("kind")), Items: items}
+	return proceed(r, r.URL.EscapedPath()+"?booked", p.Orders.Book(r.Context(), r.Principal, in.key(), booking))
+}
+
+func confirmBooking(r *ui.Request, v *view) {
+	if r.Method == http.MethodGet && r.URL.Query().Has("booked") {
+		v.notice("good", i18n.M("audit.parts.booked"))
+	}
+}
+
+func (p shopPages) addMovements(r *ui.Request, v *view, part int64) error {
+	settings, err := p.Orders.Settings(r.Context(), r.Principal)
+	if err != nil {
+		return err
+	}
+	found, err := p.Orders.Movements(r.Context(), r.Principal, part, r.FormValue("after"))
+	if err != nil {
+		return err
+	}
+	list := newTable("date", "warehouse", "kind", "stock", "movement.reserved")
+	for _, m := range found.Items {
+		kind := ui.Cell{Text: label("movement." + string(m.Kind))}
+		if m.Order != 0 {
+			kind.URL = orders.Path(m.Order)
+		}
+		addRow(&list, valueCell(m.At), ui.TextCell(m.Warehouse.Name), kind, valueCell(m.OnHand), valueCell(m.Reserved))
+	}
+	list.Pager = r.Pager("after", found.Next)
+	confirmBooking(r, v)
+	v.add(section{Title: label("movements"), Table: list, Forms: []*form.View{
+		foldedForm("book", bookingKind(), choice("warehouse", warehouseOptions(settings)), quantityField()),
+	}})
+	return nil
+}
+
+func (p shopPages) warehouses(r *ui.Request, v *view) error {
+	settings, err := p.Orders.Settings(r.Context(), r.Principal)
+	if err != nil {
+		return err
+	}
+	list := newTable("warehouse", "ready")
+	for _, w := range settings.Warehouses {
+		addRow(&list, ui.TextCell(w.Name), ui.Cell{Text: workingDays(w.Days)})
+	}
+	v.Title = label("stock")
+	confirmBooking(r, v)
+	v.add(section{Text: label("stock.help"), Table: list, Forms: []*form.View{
+		foldedForm("warehouse", required("name", form.Text), required("days", form.Text)),
+		foldedForm("book", bookingKind(), tableField(orders.StockLayout)),
+	}})
+	return nil
+}
+
+func (p shopPages) postWarehouses(r *ui.Request, in input) error {
+	if in.text("do") == "warehouse" {
+		w := stock.Warehouse{Name: in.text("name"), Days: in.number("days")}
+		return proceed(r, r.URL.Path, p.Orders.SaveWarehouse(r.Context(), r.Principal, w))
+	}
+	items, err := orders.ParseStock(in.file())
+	if err != nil {
+		return err
+	}
+	return p.book(r, in, items...)
+}
+
+func (p shopPages) pricing(r *ui.Request, v *view) error {
+	versions, err := p.Parts.Versions(r.Context(), r.Principal, r.FormValue("after"))
+	if err != nil {
+		return err
+	}
+	list := newTable("version", "date", "menu", "changed", "withdrawn")
+	for _, version := range versions.Items {
+		addRow(&list, valueCell(version.Number), valueCell(version.At), valueCell(version.Listed),
+			valueCell(version.Changed), valueCell(version.Withdrawn))
+	}
+	list.Pager = r.Pager("after", versions.Next)
+	upload := foldedForm("import",
+		tableField(parts.CatalogueLayout), choice("mode", options("mode.", parts.Update, parts.Replace)))
+	upload.Footnote = i18n.M("parts.import.help", "columns", parts.CatalogueLayout.Optional)
+	v.Title = label("pricing")
+	v.add(section{Title: label("catalogue"), Forms: []*form.View{upload}})
+	v.add(section{Table: list})
+	return p.addContracts(r, v)
+}
+
+func (p shopPages) addContracts(r *ui.Request, v *view) error {
+	contracts, err := p.Parts.Contracts(r.Context(), r.Principal, r.FormValue("clients"))
+	if err != nil {
+		return err
+	}
+	s := section{Title: label("discounts"), Table: newTable("client", "discount")}
+	var companies []form.Option
+	for _, c := range contracts.Items {
+		var rates []i18n.Message
+		for _, group := range slices.Sorted(maps.Keys(c.Rates)) {
+			rate := percent(c.Rates[group])
+			if group != "" {
+				rate = i18n.M("parts.share", "name", group, "value", rate)
+			}
+			rates = append(rates, rate)
+		}
+		addRow(&s.Table, ui.TextCell(c.Name), ui.Cell{Text: i18n.Value(rates)})
+		companies = append(companies, form.Option{Value: fmt.Sprint(c.Client), Label: i18n.Raw(c.Name)})
+	}
+	s.Table.Pager = r.Pager("clients", contracts.Next)
+	if companies != nil {
+		s.Forms = []*form.View{foldedForm("discount",
+			choice("client", companies), withHelp(optional("group", form.Text)), withHelp(required("discount", form.Money)))}
+	}
+	v.add(s)
+	return nil
+}
+
+func (p shopPages) postPricing(r *ui.Request, in input) (err error) {
+	if in.text("do") == "discount" {
+		err = p.Parts.SetDiscount(r.Context(), r.Principal,
+			in.number("client"), in.text("group"), in.hundredths("discount", ""))
+	} else {
+		_, err = p.Parts.Import(r.Context(), r.Principal, parts.Mode(in.text("mode")), in.file())
+	}
+	return proceed(r, r.URL.RequestURI(), err)
+}

@@ -1,0 +1,36 @@
+// Package workshop is the area of the desk for check-ins, bookings and repair orders.
+package workshop
+
+import (
+	"context"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/register"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+)
+
+// Area holds the services of this area and of those below it.
+type Area struct {
+	*register.Area
+	Visits *visits.Service
+}
+
+// New builds the services.
+func New(below *register.Area) *Area {
+	a := &Area{Area: below}
+	a.Visits = &visits.Service{
+		DB: a.DB, Log: a.Log, Model: a.Model, Submit: a.Submit, Attachments: a.Attachments, Customers: a.Customers,
+		ClientSigner: a.clientSigner,
+	}
+	a.Visits.HandleJobs(a.Jobs)
+	return a
+}
+
+// clientSigner returns the account of the portal's key, or the zero principal while that key is not registered.
+func (a *Area) clientSigner(ctx context.Context) (authz.Principal, error) {
+	setup, err := a.PortalAuth.PortalKey(ctx)
+	if err != nil || setup.KeyMissing {
+		return authz.Principal{}, err
+	}
+	return authz.Principal{Account: setup.Account, Role: authz.PortalKey}, nil
+}

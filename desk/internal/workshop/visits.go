@@ -1,0 +1,204 @@
+package workshop
+
+import (
+	"errors"
+	"io"
+	"net/http"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/media"
+)
+
+// visitPages serves the check-in form and repair orders.
+type visitPages struct{ *Area }
+
+func (p visitPages) routes() []ui.Route {
+	return []ui.Route{
+		ui.Handle("GET /visit", authz.EnterVisits, p.begin),
+		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
+		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
+		ui.Handle("POST /visit", authz.EnterVisits, p.save).OnExpired(p.saveExpired),
+		ui.Handle("GET /visit/{id}/review", authz.EnterVisits, p.review),
+		ui.Handle("GET /visit/{id}/sheet", authz.EnterVisits, p.jobSheet),
+		ui.Handle("POST /visit/{id}/finish", authz.EnterVisits, p.finish),
+		ui.Handle("POST /visit/{id}/progress", authz.EnterVisits, p.setProgress),
+		ui.Handle("POST /visit/{id}/slip", authz.EnterVisits, p.correct),
+		ui.Handle("POST /visit/{id}/close", authz.EnterVisits, p.close),
+		ui.Handle("POST /visit/{id}/discard", authz.EnterVisits, p.discard),
+		ui.Handle("POST /visit/{id}/dismiss", authz.EnterVisits, p.dismiss),
+		ui.Handle("POST /visit/{id}/papers", authz.EnterVisits, p.upload).
+			WithUploads(attachments.MaxBytes).ForScript(),
+		ui.Handle("GET /visit/{id}/papers/{paper}", authz.EnterVisits, p.download),
+	}
+}
+
+// EditURL returns the address of the form that edits a visit.
+func EditURL(v *visits.Visit) string { return v.Path() + "?go=on" }
+
+func (p visitPages) begin(r *ui.Request) (err error) {
+	if id := r.FormValue("like"); id != "" { // earlier releases use this URL to correct a refused visit
+		v, err := p.Visits.Get(r.Context(), r.Principal, id)
+		if err != nil {
+			return err
+		}
+		return r.Redirect(EditURL(v))
+	}
+	v := p.Visits.Begin(r.Context(), r.FormValue("vin"))
+	if v.Details, err = p.Visits.DefaultDetails(r.Context(), r.Principal); err != nil {
+		return err
+	}
+	return p.showForm(r, v)
+}
+
+func (p visitPages) show(r *ui.Request) error {
+	v, err := p.Visits.Get(r.Context(), r.Principal, r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	if v.Stage == "" || v.Editable() && r.FormValue("go") != "" {
+		return p.showForm(r, v)
+	}
+	return p.renderSaved(r, v, nil)
+}
+
+// readEdit parses the form. If the user pressed a button that adds a line, it adds that line.
+func readEdit(r *ui.Request) visits.Edit {
+	edit := visits.ParseEdit(r.PostForm)
+	if campaign := r.PostForm.Get("recall"); campaign != "" {
+		for len(edit.Lines) > 0 && edit.Lines[len(edit.Lines)-1].Empty() {
+			edit.Lines = edit.Lines[:len(edit.Lines)-1]
+		}
+		work := r.Printer.T("visit.recall.work", "number", campaign)
+		edit.Lines = append(edit.Lines, visits.Line{Work: work, Campaign: campaign, Pay: "campaign"})
+	}
+	if r.PostForm.Has("more") {
+		edit.Lines = append(edit.Lines, visits.Line{})
+	}
+	edit.Lines = edit.Lines[:min(len(edit.Lines), visits.MaxLines)]
+	return edit
+}
+
+// check stores a draft and shows the form again. The page's script calls it while the user types.
+func (p visitPages) check(r *ui.Request) error {
+	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, readEdit(r))
+	if err != nil {
+		return redirectConflict(r, err)
+	}
+	if v.Work() != nil {
+		return r.Redirect(v.Path())
+	}
+	return p.showForm(r, v)
+}
+
+func (p visitPages) save(r *ui.Request) error {
+	edit := readEdit(r)
+	blocked, err := p.Visits.Save(r.Context(), r.Principal, edit)
+	if err != nil {
+		return redirectConflict(r, err)
+	}
+	if blocked != nil {
+		return p.renderForm(r, http.StatusUnprocessableEntity, blocked)
+	}
+	if edit.Intent == "review" {
+		return r.Redirect("/visit/" + edit.ID + "/review")
+	}
+	return r.Redirect("/visit/" + edit.ID)
+}
+
+// redirectConflict handles a conflicting edit by redirecting to the separate draft in which the edit was stored. It
+// returns any other error unchanged.
+func redirectConflict(r *ui.Request, err error) error {
+	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
+		return r.Redirect(conflict.Draft.Path())
+	}
+	return err
+}
+
+func (p visitPages) saveExpired(r *ui.Request) (resumeURL string) {
+	edit := readEdit(r)
+	edit.Expired = true
+	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, edit)
+	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
+		return conflict.Draft.Path()
+	}
+	if err != nil || v.Revision == 0 {
+		return ""
+	}
+	return EditURL(v)
+}
+
+func (p visitPages) correct(r *ui.Request) error {
+	return p.showResult(r, p.Visits.CorrectMileage(r.Context(), r.Principal, r.PathValue("id"), r.PostFormValue("km")))
+}
+
+// showResult displays the order's page after one of its forms has been posted, with any validation errors.
+func (p visitPages) showResult(r *ui.Request, failure error) error {
+	problems, invalid := errors.AsType[form.Errors](failure)
+	if failure != nil && !invalid {
+		return failure
+	}
+	v, err := p.Visits.Get(r.Context(), r.Principal, r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	if invalid {
+		return p.renderSaved(r, v, problems)
+	}
+	return r.Redirect(v.Path())
+}
+
+func (p visitPages) close(r *ui.Request) error {
+	if err := p.Visits.Close(r.Context(), r.Principal, r.PathValue("id")); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+func (p visitPages) discard(r *ui.Request) error {
+	if err := p.Visits.Discard(r.Context(), r.Principal, r.PathValue("id"), readEdit(r).Revision); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+func (p visitPages) dismiss(r *ui.Request) error {
+	if err := p.Visits.DismissRefusal(r.Context(), r.Principal, r.PathValue("id")); err != nil {
+		return err
+	}
+	return r.Redirect("/")
+}
+
+// upload takes a file as the request body and responds with its ID.
+func (p visitPages) upload(r *ui.Request) error {
+	content, err := io.ReadAll(r.Body)
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
+		return r.Text(http.StatusRequestEntityTooLarge, attachments.ErrTooLarge.Message)
+	}
+	if err != nil {
+		return err
+	}
+	file, err := p.Visits.Attach(r.Context(), r.Principal, r.PathValue("id"), content)
+	if err != nil {
+		return err
+	}
+	if file.MayHaveLocation {
+		r.Writer.Header().Set("Milepost-Location", "unchecked")
+	}
+	return r.Text(http.StatusOK, i18n.Raw(file.ID))
+}
+
+func (p visitPages) download(r *ui.Request) error {
+	file, content, err := p.Visits.File(r.Context(), r.Principal, r.PathValue("id"), r.PathValue("paper"))
+	if err != nil {
+		return err
+	}
+	if media.Displayable(file.MediaType) {
+		return r.Send(http.StatusOK, file.MediaType, content)
+	}
+	return r.Download(file.Kind+media.Extension(file.MediaType), "application/octet-stream", content)
+}
