@@ -9,6 +9,10 @@ groups:
       - alert: MilepostDeskJobsFailed
         expr: milepost_desk_jobs{state="failed"} > 0
         annotations: {summary: "a desk job has failed; read the diagnostic log, then retry it on the Status page"}
+      - alert: MilepostDeskTaskFailing
+        expr: milepost_desk_task_failing > 0
+        for: 15m
+        annotations: {summary: "a periodic task of the desk keeps failing; see the Status page and the diagnostic log"}
       - alert: MilepostDeskBacklog
         expr: milepost_desk_oldest_job_age_seconds > 900
         annotations: {summary: "records or attachments have been queued for more than 15 minutes"}

@@ -1,9 +1,11 @@
 package app_test
 
 import (
+	"io/fs"
 	"maps"
 	"net/http"
 	"net/url"
+	"os"
 	"path"
 	"regexp"
 	"slices"
@@ -18,97 +20,27 @@ import (
 	"github.com/milepost-log/milepost/record"
 )
 
-// expectedAccess maps lists of roles to their routes. It is written by hand, independently of package authz, and must
-// name every route.
-var expectedAccess = map[string][]string{
-	"public": {
-		"GET /signin", "POST /signin", "POST /signout", "GET /join", "POST /join", "GET /session", "POST /language",
-		"POST /passkey", "POST /passkey/used", "POST /passkey/new", "POST /passkey/made",
-		"GET /sso", "GET /sso/callback",
-		// TestPartsAPI checks the tokens that these routes need.
-		"GET /api/v1/openapi.json", "GET /api/v1/parts", "PUT /api/v1/catalogue", "PATCH /api/v1/catalogue",
-		"POST /api/v1/stock", "GET /api/v1/orders", "POST /api/v1/orders", "POST /api/v1/orders/ubl",
-		"GET /api/v1/orders/{order}", "POST /api/v1/orders/{order}", "GET /api/v1/orders/{order}/response",
-		"GET /api/v1/orders/{order}/shipments/{shipment}", "GET /api/v1/invoices/{invoice}",
-		// TestFactsAndConsentsAPI checks the tokens that these routes need.
-		"POST /api/v1/facts", "POST /api/v1/facts/file", "POST /api/v1/consents", "POST /api/v1/consents/file",
-	},
-	"administrator reception workshop support arbitrator financier reader customer function_marketing": {
-		"GET /{$}", "POST /stay", "GET /account", "POST /account/password", "POST /account/passkeys/{passkey}/remove",
-	},
-	"administrator reception function_marketing": {"GET /profiles/{customer}"},
-	"administrator function_marketing": {
-		"GET /facts", "POST /facts", "GET /facts/{kind}", "GET /tokens", "POST /tokens",
-		"GET /segments", "GET /segments/new", "POST /segments/new", "GET /segments/{segment}", "POST /segments/{segment}",
-		"GET /segments/{segment}/edit", "POST /segments/{segment}/edit", "GET /segments/{segment}/file",
-		"GET /campaigns/{segmentcampaign}", "POST /campaigns/{segmentcampaign}", "GET /campaigns/{segmentcampaign}/file",
-		"GET /flows", "GET /flows/{flow}", "POST /flows/{flow}",
-		"GET /inbox", "POST /inbox", "GET /inbox/{delivery}", "GET /inbox/{delivery}/file",
-	},
-	"administrator reception workshop support arbitrator financier reader customer": {
-		"GET /cars", "GET /cars/{vin}", "GET /cars/{vin}/proof", "GET /cars/{vin}/report",
-		"GET /cars/{vin}/documents/{leaf}/{number}", "GET /cars/{vin}/forecast", "GET /cars/{vin}/sheet",
-	},
-	"administrator reception workshop support arbitrator financier reader": {
-		"GET /cases", "GET /cases/{vin}/{case}", "GET /cases/{vin}/{case}/report",
-		"GET /recalls", "GET /recalls/{campaign}", "GET /members", "POST /members",
-	},
-	"administrator reception workshop support arbitrator financier": {
-		"GET /key", "POST /send", "POST /cases/{vin}/{case}", "POST /drafts/{id}/discard",
-		"GET /record", "GET /record/{form}", "POST /record/{form}",
-		"GET /cars/{vin}/record/{form}", "POST /cars/{vin}/record/{form}",
-	},
-	"administrator reception workshop": {
-		"GET /visit", "POST /visit", "POST /visit/check", "GET /visit/{id}", "POST /visit/{id}/slip",
-		"POST /visit/{id}/close", "POST /visit/{id}/discard", "POST /visit/{id}/papers",
-		"GET /visit/{id}/review", "GET /visit/{id}/sheet", "POST /visit/{id}/finish", "POST /visit/{id}/progress",
-		"POST /visit/{id}/dismiss", "GET /visit/{id}/papers/{paper}", "GET /customers", "GET /customers/{customer}",
-	},
-	"administrator financier reception": {
-		"GET /billing", "POST /billing", "GET /billing/{customer}", "POST /billing/{customer}",
-		"GET /invoices/{invoice}", "POST /invoices/{invoice}", "GET /invoices/{invoice}/pdf",
-		"GET /invoices/{invoice}/ubl", "GET /receipts/{receipt}", "GET /receipts/{receipt}/file",
-	},
-	"administrator support reception": {
-		"GET /help", "GET /help/{id}", "POST /help/{id}", "GET /tickets", "GET /tickets/{ticket}",
-		"POST /tickets/{ticket}", "GET /tickets/{ticket}/files/{ticketfile}",
-	},
-	"administrator reception": {
-		"GET /damage", "GET /damage/{report}", "POST /damage/{report}", "POST /damage/{report}/claim",
-		"GET /damage/{report}/photos/{photo}", "GET /contacts", "POST /contacts/{vin}", "GET /market", "POST /market",
-		"GET /clients", "GET /clients/{customer}", "POST /clients/{customer}", "POST /clients/{customer}/withdraw",
-		"GET /clients/{customer}/team", "POST /clients/{customer}/team",
-		"GET /applications/{application}", "POST /applications/{application}",
-		"POST /applications/{application}/decline", "GET /applications/{application}/documents/{number}",
-		"GET /visit/{id}/invoice", "POST /visit/{id}/invoice",
-		"GET /profiles/{customer}/consent", "POST /profiles/{customer}/consent", "GET /matches",
-		"GET /matches/{customer}", "POST /matches/{customer}",
-		"GET /matches/{customer}/{other}", "POST /matches/{customer}/{other}",
-		"GET /import", "POST /import", "POST /import/confirm",
-		"POST /cars/{vin}/share", "POST /cars/{vin}/stop", "GET /cars/{vin}/open/{what}", "POST /cars/{vin}/open/{what}",
-		"GET /cars/{vin}/customer", "POST /cars/{vin}/customer",
-		"POST /customers", "POST /customers/{customer}", "POST /customers/{customer}/vehicles",
-	},
-	"administrator reception support financier": {
-		"GET /parts", "GET /parts/items/{part}", "GET /parts/proposals", "GET /parts/orders", "GET /parts/warranty",
-		"GET /parts/orders/{order}", "POST /parts/orders/{order}", "GET /parts/orders/{order}/ubl",
-		"GET /parts/requests", "GET /parts/requests/{request}", "GET /parts/requests/{request}/file",
-		"GET /parts/settings", "POST /parts/settings",
-	},
-	"administrator reception support": {
-		"POST /parts/items/{part}", "GET /parts/cart", "POST /parts/cart", "POST /parts/requests",
-		"POST /parts/requests/{request}", "GET /parts/stock", "POST /parts/stock",
-	},
-	"administrator support": {
-		"POST /recalls",
-		"GET /parts/pricing", "POST /parts/pricing",
-	},
-	"administrator": {
-		"GET /receipts", "GET /webhooks", "POST /webhooks",
-		"GET /people/requests",
-		"GET /people", "POST /people/invite", "POST /people/invitations/{invitation}/revoke", "GET /people/{no}",
-		"POST /people/{no}", "GET /people/{no}/key", "GET /activity", "GET /status", "POST /customers/{customer}/erase",
-	},
+// expectedAccess returns the roles that may use each route of the staff site, from every testdata/access.txt of the
+// desk. Those files are written by hand, independently of the permissions, and must name every route. A line lists
+// roles, or "public", and the indented lines after it list their routes.
+func expectedAccess(t *testing.T) map[string][]string {
+	allowed := map[string][]string{}
+	desktest.Must(t, fs.WalkDir(os.DirFS(".."), ".", func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(file, "/testdata/access.txt") {
+			return err
+		}
+		data, err := os.ReadFile("../" + file)
+		var roles []string
+		for line := range strings.Lines(string(data)) {
+			if strings.HasPrefix(line, " ") {
+				allowed[strings.TrimSpace(line)] = roles
+			} else {
+				roles = strings.Fields(line)
+			}
+		}
+		return err
+	}))
+	return allowed
 }
 
 // routeIDs holds a value for each wildcard in the route patterns.
@@ -187,16 +119,11 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	deliverSurveys(admin, "method", "file")
 	ids["flow"], ids["delivery"] = path.Base(surveyFlow), "1"
 
-	allowed := map[string][]string{}
-	for roles, patterns := range expectedAccess {
-		for _, pattern := range patterns {
-			allowed[pattern] = strings.Fields(roles)
-		}
-	}
+	allowed := expectedAccess(t)
 	var protected []string
 	for _, route := range d.Routes() {
 		if roles := allowed[route.Pattern]; roles == nil || route.Public != (roles[0] == "public") {
-			t.Errorf("%s (public: %t) does not match expectedAccess: %v", route.Pattern, route.Public, roles)
+			t.Errorf("%s (public: %t) does not match access.txt: %v", route.Pattern, route.Public, roles)
 		} else if route.Public {
 			ids.request(t, d.Visitor(), route.Pattern).Lacks(customerSecrets...)
 		} else {
@@ -204,7 +131,7 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 		}
 	}
 	if len(allowed) != len(d.Routes()) {
-		t.Errorf("expectedAccess has %d routes, the desk %d", len(allowed), len(d.Routes()))
+		t.Errorf("the files access.txt have %d routes, the desk %d", len(allowed), len(d.Routes()))
 	}
 
 	// Show that these IDs exist, so that the refusals below are caused by permissions and not by missing objects.

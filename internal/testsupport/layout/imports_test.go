@@ -2,6 +2,7 @@ package layout
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -88,7 +89,7 @@ func checkImport(from, path string) error {
 		return fmt.Errorf("%s belongs to no area of the desk", from)
 	}
 	to, inModule := strings.CutPrefix(path, module)
-	if _, area := businessAreas.find(from); area != "" && from != area {
+	if _, area := businessAreas.find(from); area != "" && from != area && !hasPages(from) {
 		if to == "net/http" || within(to, deskPlatform+"/ui") {
 			return fmt.Errorf("a service must leave HTTP and pages to the handlers in %s", area)
 		}
@@ -100,6 +101,12 @@ func checkImport(from, path string) error {
 		return err
 	}
 	return deskAreas.check(from, to)
+}
+
+// hasPages reports whether a package below an area is a feature with its own handlers, rather than a service.
+func hasPages(dir string) bool {
+	_, err := os.Stat("../../../" + dir + "/assets")
+	return err == nil
 }
 
 func TestImportsFollowTheLayers(t *testing.T) {
