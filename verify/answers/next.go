@@ -34,7 +34,7 @@ func (h *history) next() (n *Next) {
 		return nil
 	}
 	due, now := h.onOdometer(visit, n.KM), h.newest()
-	l := limit{OpenService: OpenService{State: Ahead, Day: n.Day}, measurable: due.measurableFrom(now)}
+	l := limit{OpenService: OpenService{State: Ahead, Day: n.Day, LastDay: n.Day}, measurable: due.measurableFrom(now)}
 	if due.known {
 		l.KM = *due.km()
 	}

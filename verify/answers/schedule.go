@@ -24,11 +24,11 @@ type OpenService struct {
 	State string `json:"state"`          // Overdue, Due, Unclear or Ahead
 	Soon  bool   `json:"soon,omitempty"` // the service is overdue, due, or due soon
 
-	Day           string `json:"day,omitempty"`
-	ToleranceDays int64  `json:"tolerance_days,omitempty"`
-	KM            int64  `json:"km,omitempty"`           // total distance; 0 if there is no such limit or it is unknown
-	OdometerKM    int64  `json:"odometer_km,omitempty"`  // KM as the current odometer will show it
-	Expected      string `json:"expected_day,omitempty"` // estimated day of reaching KM; empty if Day comes first
+	Day        string `json:"day,omitempty"`
+	LastDay    string `json:"last_day,omitempty"`     // Day plus the tolerance
+	KM         int64  `json:"km,omitempty"`           // total distance; 0 if there is no such limit or it is unknown
+	OdometerKM int64  `json:"odometer_km,omitempty"`  // KM as the current odometer will show it
+	Expected   string `json:"expected_day,omitempty"` // estimated day of reaching KM; empty if Day comes first
 }
 
 // Reached reports whether the records show that the service is due or overdue. An estimate never shows that.
@@ -64,7 +64,7 @@ func (schedule Schedule) On(day string) Schedule {
 	for i := range schedule {
 		s := &schedule[i]
 		if s.Day != "" {
-			s.reach(day >= s.Day, day > days(s.Day, s.ToleranceDays))
+			s.reach(day >= s.Day, day > s.LastDay)
 		}
 		date := s.Date(day)
 		s.Soon = s.Soon || s.Reached() || date != "" && date <= notice
@@ -124,14 +124,16 @@ func (a *Answers) limits() (limits []limit) {
 			s := interval.Services[len(interval.Services)-1]
 			limits = append(limits, limit{toleranceKM: interval.ToleranceKM, measurable: interval.measurable,
 				OpenService: OpenService{
-					Author: p.Author, Plan: p.Plan, Operations: interval.Operations, State: s.Outcome, Day: s.DueDay,
-					ToleranceDays: interval.ToleranceDays, KM: *cmp.Or(s.DueKM, new(int64)), Expected: s.Expected,
+					Author: p.Author, Plan: p.Plan, Operations: interval.Operations, State: s.Outcome,
+					Day: s.DueDay, LastDay: days(s.DueDay, interval.ToleranceDays),
+					KM: *cmp.Or(s.DueKM, new(int64)), Expected: s.Expected,
 				}})
 		}
 	}
 	if n := a.Next; n != nil && n.Since == "" {
 		limits = append(limits, limit{measurable: n.measurable, OpenService: OpenService{
-			Author: n.Author, State: n.Outcome, Day: n.Day, KM: cmp.Or(n.totalKM, n.KM), Expected: n.Expected,
+			Author: n.Author, State: n.Outcome, Day: n.Day, LastDay: n.Day,
+			KM: cmp.Or(n.totalKM, n.KM), Expected: n.Expected,
 		}})
 	}
 	return limits

@@ -21,6 +21,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -50,8 +51,8 @@ func seedFleet(t testing.TB, size int) (*desktest.User, fleetTotals) {
 func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts {
 	facts := &vehiclefacts.Facts{
 		VIN: desktest.VIN(n), Model: fmt.Sprint("Model ", n%7), Verdict: buyer.Yes,
-		Due:    []vehiclefacts.Due{{Kind: vehiclefacts.Service, KM: int64(62_000 + n%20*1000)}},
-		Covers: []vehiclefacts.Cover{{Name: "powertrain", Ends: now.AddDate(0, 0, n%700).Format(time.DateOnly)}},
+		Services: answers.Schedule{{State: answers.Ahead, KM: int64(62_000 + n%20*1000), Soon: n%20 == 0}},
+		Covers:   []vehiclefacts.Cover{{Name: "powertrain", Ends: now.AddDate(0, 0, n%700).Format(time.DateOnly)}},
 	}
 	for quarter := range 12 {
 		at, workshop := now.AddDate(0, 0, -20-(11-quarter)*91), fmt.Sprint("garage", (n+quarter)%9)

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
+	"github.com/milepost-log/milepost/verify/answers"
 )
 
 type outlookView struct {
@@ -79,8 +80,10 @@ func describeDistance(o *outlook.Outlook) []i18n.Message {
 
 func describeService(o *outlook.Outlook) []i18n.Message {
 	switch dates := o.Service; {
-	case o.ServiceOverdue:
+	case o.ServiceState == answers.Overdue:
 		return []i18n.Message{i18n.M("fleet.overdue"), i18n.M("forecast.service.recorded")}
+	case o.ServiceState == answers.Due:
+		return []i18n.Message{i18n.M("forecast.service.due"), i18n.M("forecast.service.recorded")}
 	case dates.Likely == "":
 		return []i18n.Message{i18n.M("forecast.withheld"), i18n.M("forecast.service.needs")}
 	case dates.Low == dates.High:

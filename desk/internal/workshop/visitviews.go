@@ -133,7 +133,7 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 	}
 	facts = slices.Concat(facts, vehicles.DueServices(history, km), vehicles.Warranties(history, km),
 		vehicles.Software(history))
-	for _, due := range vehicles.Due(history) {
+	for _, due := range vehicles.Due(history, km) {
 		text := i18n.M("visit.due", "item", due.Label, "status", due.Value)
 		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "wait none"), Text: text, Detail: due.Detail})
 	}

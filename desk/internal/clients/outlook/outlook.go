@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/answers"
 )
 
 // peerSample is the size of the sample of vehicles from which repair rates are estimated. The sample is drawn from
@@ -31,11 +32,11 @@ type Outlook struct {
 	Unit      string // the odometer's unit
 	Now       time.Time
 
-	Pace           *forecast.Pace
-	Service        forecast.Range[string] // estimated date range of the next service, as YYYY-MM-DD
-	ServiceOverdue bool
-	Repairs        []RepairChance // most likely first
-	Values         []Value        // one value per month, newest first
+	Pace         *forecast.Pace
+	Service      forecast.Range[string] // estimated date range of the next service, as YYYY-MM-DD
+	ServiceState string                 // see answers.OpenService; empty if no service is known
+	Repairs      []RepairChance         // most likely first
+	Values       []Value                // one value per month, newest first
 }
 
 // RepairChance is the probability of one kind of repair within forecast.Horizon.
@@ -62,8 +63,11 @@ func (s *Service) Of(ctx context.Context, by authz.Principal, vin string, engine
 		if pace, ok := facts.Pace(o.Now); ok {
 			o.Pace = &pace
 		}
-		if due, dates, ok := facts.Next(vehiclefacts.Service, o.Now); ok {
-			o.Service, o.ServiceOverdue = dates, due.Overdue(o.Now)
+		service := facts.NextService(o.Now)
+		if o.ServiceState = service.State; service.State == answers.Ahead {
+			o.Service = facts.Dates(service.Day, service.KM, o.Now)
+		} else {
+			o.Service = facts.Dates(service.Day, 0, o.Now)
 		}
 		if o.Repairs, err = s.repairChances(tx, facts); err != nil {
 			return nil, err

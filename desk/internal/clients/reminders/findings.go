@@ -1,7 +1,6 @@
 package reminders
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -15,11 +14,8 @@ import (
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
-// Thresholds for reminders.
-const (
-	leadDays = 30   // days of notice before a service or inspection
-	leadKM   = 1000 // kilometres of notice before a service that is due by mileage
-)
+// leadDays is the number of days of notice before a service or inspection.
+const leadDays = answers.NoticeDays
 
 // date is an entry in the calendar feed.
 type date struct {
@@ -34,6 +30,8 @@ type findings struct {
 	now    time.Time
 	events []notify.Event // the client, vehicle and path are filled in later
 	dates  []date
+
+	lastDays []string // the days after which services become overdue
 }
 
 // add records the state of a topic. An empty state means that nothing needs attention, and produces no message.
@@ -49,44 +47,29 @@ func (f *findings) within(day string, days int) bool {
 	return day != "" && day <= f.now.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 }
 
-// outstandingServices returns the next service as scheduled by the workshop. If that is missing or superseded, it
-// returns the next services in the manufacturer's plans.
-func outstandingServices(a *answers.Answers) (services []answers.Next) {
-	if a.Next != nil && a.Next.Since == "" {
-		return []answers.Next{*a.Next}
-	}
-	for _, plan := range a.Plans {
-		for _, interval := range plan.Intervals {
-			for _, service := range interval.Services {
-				if service.Day != "" {
-					continue
-				}
-				next := answers.Next{Day: service.DueDay, Outcome: service.Outcome, Expected: service.Expected}
-				if service.DueKM != nil {
-					next.KM = *service.DueKM
-				}
-				services = append(services, next)
-			}
+// addServices reports each open service. A service that stays overdue therefore does not hide the later ones.
+func (f *findings) addServices(history *readmodel.History) {
+	today := f.now.UTC().Format(time.DateOnly)
+	for _, service := range history.Meaning.Answers.Outstanding(0).On(today) {
+		topic := fmt.Sprintf("%s/%d", service.Day, service.KM)
+		entry := date{Kind: notify.ServiceDue, Topic: topic, Day: service.Date(today), Estimated: service.Expected != ""}
+		if entry.Day == "" && service.Reached() && history.Last != nil {
+			entry.Day = history.Last.At.Format(time.DateOnly) // the day on which the distance was seen to be reached
 		}
-	}
-	return services
-}
-
-func (f *findings) addService(service answers.Next, odometerKM int64) {
-	topic := fmt.Sprintf("%s/%d", service.Day, service.KM)
-	limit := vehicles.DayOrDistance(service.Day, service.KM)
-	day := cmp.Or(service.Expected, service.Day)
-	entry := date{Kind: notify.ServiceDue, Topic: topic, Day: day, Estimated: service.Expected != ""}
-	if day != "" && !slices.Contains(f.dates, entry) {
-		f.dates = append(f.dates, entry)
-	}
-	// Use a separate notification topic for each stage. A reminder is then sent only once, even if the estimated
-	// date moves back and forth between stages.
-	switch {
-	case service.Outcome == answers.Overdue || f.within(service.Day, -1):
-		f.add(notify.ServiceDue, topic+"/overdue", "reached", i18n.M("reminder.service.overdue", "limit", limit))
-	case f.within(day, leadDays) || service.KM > 0 && odometerKM+leadKM >= service.KM:
-		f.add(notify.ServiceDue, topic+"/soon", "reached", i18n.M("reminder.service.soon", "limit", limit))
+		if entry.Day != "" && !slices.Contains(f.dates, entry) {
+			f.dates = append(f.dates, entry)
+		}
+		f.lastDays = append(f.lastDays, service.LastDay)
+		// Use a separate notification topic for each stage. A reminder is then sent only once, even if the estimated
+		// date moves back and forth between stages.
+		switch limit := vehicles.ServiceLimit(history, service); {
+		case service.State == answers.Overdue:
+			f.add(notify.ServiceDue, topic+"/overdue", "reached", i18n.M("reminder.service.overdue", "limit", limit))
+		case service.State == answers.Due:
+			f.add(notify.ServiceDue, topic+"/soon", "reached", i18n.M("reminder.service.due", "limit", limit))
+		case service.Soon:
+			f.add(notify.ServiceDue, topic+"/soon", "reached", i18n.M("reminder.service.soon", "limit", limit))
+		}
 	}
 }
 
@@ -132,15 +115,7 @@ func recordsOf(history *readmodel.History, recordType string) (records []*record
 
 func evaluate(history *readmodel.History, now time.Time) *findings {
 	f := &findings{now: now}
-	var odometerKM int64
-	if last := history.Last; last != nil {
-		if odometerKM = last.Value; last.Unit == "SMI" {
-			odometerKM = last.Value * 1_609_344 / 1_000_000
-		}
-	}
-	for _, service := range outstandingServices(history.Meaning.Answers) {
-		f.addService(service, odometerKM)
-	}
+	f.addServices(history)
 	if inspection := history.Meaning.Answers.Inspection; inspection != nil {
 		f.addInspection(*inspection)
 	}
@@ -154,8 +129,12 @@ func evaluate(history *readmodel.History, now time.Time) *findings {
 // nextCheck returns when a reminder next changes state, or the end of the interval if that is sooner.
 func (f *findings) nextCheck(interval time.Duration) time.Time {
 	next := f.now.Add(interval)
+	days := slices.Clone(f.lastDays)
 	for _, entry := range f.dates {
-		day, _ := time.Parse(time.DateOnly, entry.Day) // an invalid day yields the zero time, which is in the past
+		days = append(days, entry.Day)
+	}
+	for _, text := range days {
+		day, _ := time.Parse(time.DateOnly, text) // an invalid day yields the zero time, which is in the past
 		for _, change := range []time.Time{day.AddDate(0, 0, -leadDays), day.AddDate(0, 0, 1)} {
 			if change.After(f.now) && change.Before(next) {
 				next = change

@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
@@ -21,33 +23,28 @@ func (f *findings) text() string {
 	return text.String()
 }
 
-func TestServiceThresholds(t *testing.T) {
-	for service, want := range map[answers.Next]string{
-		{Day: "2026-06-01"}:                    "",
-		{Day: "2026-05-31"}:                    "due soon",
-		{Day: "2026-05-01"}:                    "due soon",
-		{Day: "2026-04-30"}:                    "overdue",
-		{KM: 51_001}:                           "",
-		{KM: 51_000}:                           "due soon",
-		{KM: 49_000, Outcome: answers.Overdue}: "overdue",
-		{KM: 60_000, Expected: "2026-04-01"}:   "due soon", // an estimate never makes a service overdue
-	} {
-		f := &findings{now: noon}
-		f.addService(service, 50_000)
-		if got := f.text(); !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("%+v: got %q, want %q", service, got, want)
+// A service that is due by date is announced, and becomes overdue on the day after its tolerance ends.
+func TestServiceRemindersFollowTheDate(t *testing.T) {
+	history := &readmodel.History{Meaning: &verify.Meaning{Answers: &answers.Answers{
+		AsOf: "2026-05-01",
+		Plans: []answers.Plan{{Plan: "p", Intervals: []answers.Interval{
+			{ToleranceDays: 10, Services: []answers.Service{{Outcome: answers.Ahead, DueDay: "2026-07-31"}}},
+		}}},
+	}}}
+	var sent, topics []string
+	for now := noon; now.Year() == noon.Year(); {
+		f := &findings{now: now}
+		f.addServices(history)
+		for _, event := range f.events {
+			if !slices.Contains(topics, event.Topic) {
+				topics, sent = append(topics, event.Topic), append(sent, now.Format(time.DateOnly)+" "+event.Message.ID)
+			}
 		}
+		now = f.nextCheck(fleetInterval)
 	}
-}
-
-func TestPlanReplacesASupersededDate(t *testing.T) {
-	services := []answers.Service{{DueDay: "2025-01-01", Day: "2024-12-01"}, {DueDay: "2026-12-01"}}
-	got := outstandingServices(&answers.Answers{
-		Next:  &answers.Next{Day: "2025-01-01", Since: "2024-12-01"},
-		Plans: []answers.Plan{{Intervals: []answers.Interval{{Services: services}}}},
-	})
-	if len(got) != 1 || got[0].Day != "2026-12-01" {
-		t.Errorf("outstanding services: %+v", got)
+	want := []string{"2026-07-01 reminder.service.soon", "2026-08-11 reminder.service.overdue"}
+	if !slices.Equal(sent, want) {
+		t.Errorf("sent %q, want %q", sent, want)
 	}
 }
 

@@ -54,9 +54,11 @@ func IndexVehicle(tx *store.Tx, member string, vehicle *vehiclefacts.Facts) erro
 
 // vehicleFields returns the values that are known.
 func vehicleFields(vehicle *vehiclefacts.Facts, now time.Time) map[string]string {
+	service, inspection := vehicle.NextService(now), vehicle.NextInspection(now)
 	fields := map[string]string{
 		"make": vehicle.Make, "model": vehicle.Model,
-		"due": dueDay(vehicle, vehiclefacts.Service, now), "inspection": dueDay(vehicle, vehiclefacts.Inspection, now),
+		"due":        dueDay(service.Date(dayOf(now)), service.Reached(), now),
+		"inspection": dueDay(inspection.Day, inspection.Overdue, now),
 	}
 	if vehicle.Year != 0 {
 		fields["year"] = strconv.Itoa(vehicle.Year)
@@ -68,13 +70,12 @@ func vehicleFields(vehicle *vehiclefacts.Facts, now time.Time) map[string]string
 	return fields
 }
 
-// dueDay returns the recorded or estimated due date, or "". Work that is overdue by distance is due no later than now.
-func dueDay(vehicle *vehiclefacts.Facts, kind string, now time.Time) string {
-	due, dates, _ := vehicle.Next(kind, now)
-	if due.Overdue(now) && (dates.Likely == "" || dates.Likely > dayOf(now)) {
+// dueDay returns a recorded or estimated due date, or "". Work that is already due has a date no later than now.
+func dueDay(day string, reached bool, now time.Time) string {
+	if reached && day == "" {
 		return dayOf(now)
 	}
-	return dates.Likely
+	return day
 }
 
 func dayOf(t time.Time) string { return t.Format(time.DateOnly) }

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/answers"
 )
 
 // saveVehicle stores the facts of a customer's vehicle, as after a read of its history at the desk of "lyon".
@@ -30,12 +31,12 @@ func TestVehiclesAndVisitsFromTheLog(t *testing.T) {
 	yesterday := f.now.AddDate(0, 0, -1)
 	f.saveVehicle(1, &vehiclefacts.Facts{
 		Make: "Renault", Year: 2019, Readings: []forecast.Reading{{At: yesterday, KM: 90_000}},
-		Due:    []vehiclefacts.Due{{Kind: vehiclefacts.Service, Day: "2027-03-20"}},
-		Visits: []vehiclefacts.Visit{{At: yesterday, Workshop: "turin"}},
+		Services: answers.Schedule{{State: answers.Ahead, Day: "2027-03-20", LastDay: "2027-03-20"}},
+		Visits:   []vehiclefacts.Visit{{At: yesterday, Workshop: "turin"}},
 	})
 	f.saveVehicle(2, &vehiclefacts.Facts{
-		Due:    []vehiclefacts.Due{{Kind: vehiclefacts.Service, Day: "2027-09-01", KM: 30_000, Reached: true}},
-		Visits: []vehiclefacts.Visit{{At: yesterday, Workshop: "lyon", FormerOwner: true}},
+		Services: answers.Schedule{{State: answers.Overdue, Day: "2027-09-01", LastDay: "2027-09-01", KM: 30_000}},
+		Visits:   []vehiclefacts.Visit{{At: yesterday, Workshop: "lyon", FormerOwner: true}},
 	})
 	f.saveVehicle(3, &vehiclefacts.Facts{
 		Due:    []vehiclefacts.Due{{Kind: vehiclefacts.Inspection, Day: "2027-03-20"}},

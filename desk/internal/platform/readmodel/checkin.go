@@ -100,7 +100,7 @@ func (h *History) TotalKM(value int64, unit string) int64 {
 			offset = r.Offset()
 		}
 	}
-	return (value*judge.Length(unit) + offset) / judge.Length("KMT")
+	return judge.In("KMT", value*judge.Length(unit)+offset)
 }
 
 // StoredReading returns the latest reading that the desk has seen for a vehicle, or nil. It does not contact a node.

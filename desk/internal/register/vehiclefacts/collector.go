@@ -115,6 +115,9 @@ func (c *Collector) Refresh(ctx context.Context) (err error) {
 // RequestDueReads asks the read model for one batch of the histories that are due to be read again.
 func (c *Collector) RequestDueReads(ctx context.Context) error {
 	return c.DB.Update(ctx, func(tx *store.Tx) error {
+		if err := expireOutdated(tx); err != nil {
+			return err
+		}
 		vins, err := store.All(tx, store.Column[string], `UPDATE vehicle_facts SET refresh_at = ?
 			WHERE version IN (SELECT version FROM vehicle_facts WHERE refresh_at <= ? LIMIT ?) RETURNING vin`,
 			tx.Now().Add(fleetRefresh), tx.Now(), scheduleBatch)
@@ -123,4 +126,19 @@ func (c *Collector) RequestDueReads(ctx context.Context) error {
 		}
 		return readmodel.RequestRead(tx, vins)
 	})
+}
+
+// rulesVersion identifies the rules by which facts and reminders are derived. Change it whenever the same history
+// gives a different result.
+const (
+	rulesVersion = "2"
+	rulesSetting = "vehiclefacts.rules"
+)
+
+// expireOutdated makes every history due to be read again if the stored facts were derived under other rules.
+func expireOutdated(tx *store.Tx) error {
+	if stored, err := tx.Setting(rulesSetting); err != nil || stored == rulesVersion {
+		return err
+	}
+	return errors.Join(tx.Exec(`UPDATE vehicle_facts SET refresh_at = 0`), tx.SetSetting(rulesSetting, rulesVersion))
 }

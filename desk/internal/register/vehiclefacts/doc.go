@@ -7,5 +7,6 @@
 // current owner paid for.
 //
 // The change feed does not report new service plans or late uploads of prices, so histories are also read again on a
-// schedule. The package checks no permissions, so the services that call it must do so.
+// schedule, and after an upgrade that changes the rules. The package checks no permissions, so the services that call
+// it must do so.
 package vehiclefacts

@@ -8,26 +8,26 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/answers"
 )
 
 // These constants give the number of days before a due date from which an alert is shown.
 const (
-	dueNoticeDays   = 30
+	dueNoticeDays   = answers.NoticeDays
 	coverNoticeDays = 60
 )
 
-// The kinds of work that can be due.
+// The kinds of Due. Their values are stored.
 const (
-	Service    = "service"
-	Inspection = "inspection"
+	Inspection    = "inspection"
+	legacyService = "service" // see Facts.upgrade
 )
 
-// Due is an outstanding service or inspection. It is due on a date or at a distance, whichever comes first.
+// Due is the next inspection.
 type Due struct {
 	Kind    string `json:"kind"`
 	Day     string `json:"day,omitempty"`
-	KM      int64  `json:"km,omitempty"`
-	Reached bool   `json:"reached,omitempty"` // already due when the history was read
+	Reached bool   `json:"reached,omitempty"` // the latest inspection was failed
 }
 
 // Alert is something about a vehicle that needs attention.
@@ -60,41 +60,38 @@ func (f *Facts) Dates(day string, km int64, now time.Time) forecast.Range[string
 	return forecast.Range[string]{Low: first(reached.Low), Likely: first(reached.Likely), High: first(reached.High)}
 }
 
-// Overdue reports whether the records show that the limit has been reached.
-func (d Due) Overdue(now time.Time) bool { return d.Reached || d.Day != "" && d.Day < dayOf(now) }
-
-// Next returns the most urgent item of a kind.
-func (f *Facts) Next(kind string, now time.Time) (next Due, dates forecast.Range[string], ok bool) {
-	for _, due := range f.Due {
-		if due.Kind != kind {
-			continue
-		}
-		candidate := f.Dates(due.Day, due.KM, now)
-		if due.Overdue(now) {
-			return due, candidate, true
-		}
-		if candidate.Likely != "" && (!ok || candidate.Likely < dates.Likely) {
-			next, dates, ok = due, candidate, true
-		}
+// NextInspection returns the next inspection, which is zero if none is recorded.
+func (f *Facts) NextInspection(now time.Time) Alert {
+	if len(f.Due) == 0 {
+		return Alert{}
 	}
-	return next, dates, ok
+	today, due := dayOf(now), f.Due[0]
+	alert := Alert{Text: i18n.M("fleet.due.inspection"), Day: due.Day}
+	if alert.Overdue = due.Reached || due.Day != "" && due.Day < today; alert.Overdue && due.Day > today {
+		alert.Day = ""
+	}
+	return alert
 }
 
-// DueSoon lists the open recalls, and the service and inspection if they are due within 30 days.
+// NextService returns the most urgent open service, which is zero if none is known.
+func (f *Facts) NextService(now time.Time) answers.OpenService {
+	if len(f.Services) == 0 {
+		return answers.OpenService{}
+	}
+	return f.Services.On(dayOf(now))[0]
+}
+
+// DueSoon lists the open recalls, and the inspection and the next service if they are due soon.
 func (f *Facts) DueSoon(now time.Time) (alerts []Alert) {
-	for _, kind := range []string{Inspection, Service} {
-		due, dates, ok := f.Next(kind, now)
-		alert := Alert{Text: i18n.M("fleet.due." + kind), Overdue: due.Overdue(now)}
-		switch {
-		case alert.Overdue && due.Day <= dayOf(now):
-			alert.Day = due.Day
-		case alert.Overdue: // overdue by distance, so the due date is unknown
-		case ok && dates.Likely <= dayOf(now.AddDate(0, 0, dueNoticeDays)):
-			alert.Day, alert.Estimated = dates.Likely, dates.Likely != due.Day
-		default:
-			continue
-		}
-		alerts = append(alerts, alert)
+	inspection := f.NextInspection(now)
+	if inspection.Overdue || inspection.Day != "" && inspection.Day <= dayOf(now.AddDate(0, 0, dueNoticeDays)) {
+		alerts = append(alerts, inspection)
+	}
+	if service := f.NextService(now); service.Soon {
+		alerts = append(alerts, Alert{
+			Text: i18n.M("fleet.due.service"), Day: service.Date(dayOf(now)), Estimated: service.Expected != "",
+			Overdue: service.State == answers.Overdue,
+		})
 	}
 	for _, campaign := range f.Recalls {
 		alerts = append(alerts, Alert{Text: i18n.M("fleet.due.recall", "campaign", campaign)})
@@ -133,7 +130,10 @@ func (f *Facts) firstAlert(now time.Time) time.Time {
 		}
 	}
 	for _, due := range f.Due {
-		add(due.Day, due.KM, dueNoticeDays)
+		add(due.Day, 0, dueNoticeDays)
+	}
+	for _, service := range f.Services {
+		add(service.Date(dayOf(now)), 0, dueNoticeDays)
 	}
 	for _, cover := range f.Covers {
 		add(cover.Ends, cover.LimitKM, coverNoticeDays)

@@ -16,12 +16,8 @@ import (
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-const (
-	mmPerKM = 1_000_000
-
-	// readingSpacing is the interval to which frequent readings, such as those from telematics, are reduced.
-	readingSpacing = 7 * 24 * time.Hour
-)
+// readingSpacing is the interval to which frequent readings, such as those from telematics, are reduced.
+const readingSpacing = 7 * 24 * time.Hour
 
 // priceSlot is a work line whose price the current owner may see. The price is filled in if the opening of its
 // commitment can be found.
@@ -53,9 +49,12 @@ func extract(h *readmodel.History) (*Facts, []priceSlot) {
 		}
 	}
 	slices.SortStableFunc(f.Visits, func(a, b Visit) int { return a.At.Compare(b.At) })
-	offsetKM := f.addReadings(h.Readings())
+	f.addReadings(h.Meaning.Judgement.Undisputed())
 	if found := h.Meaning.Answers; found != nil {
-		f.addDue(found, offsetKM)
+		f.Services = found.Outstanding(0)
+		if inspection := found.Inspection; inspection != nil {
+			f.Due = []Due{{Kind: Inspection, Day: inspection.Until, Reached: inspection.Failed != ""}}
+		}
 		f.Marked, f.MissedService = len(found.Marks) > 0, len(h.Assess("").Missed) > 0
 		for _, cover := range h.Covers() {
 			f.Covers = append(f.Covers, Cover{Name: cover.Coverage, Ends: cover.Ends, LimitKM: cover.LimitKM})
@@ -86,7 +85,7 @@ func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
 	r, logged, lines := e.Record, time.UnixMilli(e.Time), e.Record.Body.Get("lines").List
 	visit := Visit{
 		At: r.EventTime.UTC(), Workshop: r.Author, Lines: make([]Line, len(lines)),
-		Repair:      !slices.Contains([]string{"maintenance", "inspection", "recall"}, r.Body.Get("service_type").Str),
+		Repair:      answers.IsRepair(r),
 		FormerOwner: r.EventTime.Before(f.OwnedSince) || !logged.After(f.SaleLogged),
 	}
 	for i, line := range lines {
@@ -101,50 +100,14 @@ func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
 	return slots
 }
 
-// addReadings stores the uncontested readings that are comparable with the latest reading. It returns the difference
-// between the vehicle's total distance and the value on its current odometer.
-func (f *Facts) addReadings(readings []judge.Reading) (offsetKM int64) {
-	part := 0
+func (f *Facts) addReadings(readings []*judge.Reading) {
 	for _, r := range readings {
-		if r.Status != judge.Judged || r.Named || r.BothSides {
-			continue
-		}
-		if r.Part != part {
-			f.Readings, part = nil, r.Part
-		}
 		at := time.Unix(r.Seconds, 0).UTC()
 		if n := len(f.Readings); n >= 2 && at.Sub(f.Readings[n-2].At) < readingSpacing {
 			f.Readings = f.Readings[:n-1]
 		}
-		f.Readings = append(f.Readings, forecast.Reading{At: at, KM: float64(r.X / mmPerKM)})
-		f.Unit, offsetKM = r.Effective.Unit, r.Offset()/mmPerKM
-	}
-	return offsetKM
-}
-
-// addDue adds the outstanding services from the manufacturer's plans. If no plan applies, it uses the next service
-// that a workshop last recommended.
-func (f *Facts) addDue(found *answers.Answers, offsetKM int64) {
-	for _, plan := range found.Plans {
-		for _, interval := range plan.Intervals {
-			service := interval.Services[len(interval.Services)-1]
-			due := Due{Kind: Service, Day: service.DueDay}
-			due.Reached = service.Outcome == answers.Due || service.Outcome == answers.Overdue
-			if service.DueKM != nil {
-				due.KM = *service.DueKM
-			}
-			f.Due = append(f.Due, due)
-		}
-	}
-	if next := found.Next; next != nil && next.Since == "" && len(found.Plans) == 0 {
-		due := Due{Kind: Service, Day: next.Day, Reached: next.Outcome == answers.Due || next.Outcome == answers.Overdue}
-		if next.KM > 0 {
-			due.KM = next.KM + offsetKM
-		}
-		f.Due = append(f.Due, due)
-	}
-	if inspection := found.Inspection; inspection != nil {
-		f.Due = append(f.Due, Due{Kind: Inspection, Day: inspection.Until, Reached: inspection.Failed != ""})
+		f.Readings = append(f.Readings, forecast.Reading{At: at, KM: float64(judge.In("KMT", r.X))})
+		f.Unit = r.Effective.Unit
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -30,10 +31,11 @@ type Facts struct {
 	OwnedSince time.Time `json:"owned_since,omitzero"`
 	SaleLogged time.Time `json:"sale_logged,omitzero"`
 
-	Readings []forecast.Reading `json:"readings"` // uncontested readings, oldest first
+	Readings []forecast.Reading `json:"readings"` // undisputed readings, oldest first
 	Visits   []Visit            `json:"visits"`   // oldest first
 	Stays    []fleet.Stay       `json:"stays"`
-	Due      []Due              `json:"due"`
+	Services answers.Schedule   `json:"services"`
+	Due      []Due              `json:"due"`    // at most one entry
 	Covers   []Cover            `json:"covers"` // warranties in force when the history was read
 	Recalls  []string           `json:"recalls"`
 	Claims   []Claim            `json:"claims"`
@@ -74,6 +76,21 @@ type Claim struct {
 	Reason      string    `json:"reason,omitempty"` // reason code in the manufacturer's latest decision
 	AppealUntil time.Time `json:"appeal_until,omitzero"`
 	ReplacedBy  string    `json:"replaced_by,omitempty"`
+}
+
+// upgrade converts the services in facts that an earlier version stored. They serve until the history has been read again.
+func (f *Facts) upgrade() {
+	f.Due = slices.DeleteFunc(f.Due, func(due Due) bool {
+		if due.Kind != legacyService {
+			return false
+		}
+		service := answers.OpenService{State: answers.Unclear, Day: due.Day, LastDay: due.Day}
+		if due.Reached {
+			service.State = answers.Overdue
+		}
+		f.Services = append(f.Services, service)
+		return true
+	})
 }
 
 // Name returns the make and model, or "" if they are unknown.

@@ -1,6 +1,7 @@
 package vehiclefacts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,44 +12,67 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 var today = time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
 
 // van has covered 100 km a day, and is now at 50,000 km.
-func van(due ...Due) *Facts {
+func van(services ...answers.OpenService) *Facts {
 	readings := []forecast.Reading{{At: today.AddDate(0, 0, -100), KM: 40_000}, {At: today, KM: 50_000}}
-	return &Facts{VIN: "V", Due: due, Readings: readings}
+	return &Facts{VIN: "V", Services: services, Readings: readings}
 }
 
 func TestDueSoon(t *testing.T) {
 	for _, test := range []struct {
-		due        Due
+		service    answers.OpenService
 		want, from string // the alert's day, estimated and overdue flags; the first day of the alert
 	}{
-		{Due{Day: "2026-07-02"}, "", "2026-06-02"},
-		{Due{Day: "2026-07-01"}, "2026-07-01 false false", "2026-06-01"},
-		{Due{Day: "2026-05-31"}, "2026-05-31 false true", "2026-05-01"},
-		{Due{Day: "2027-01-01", KM: 51_000}, "2026-06-11 true false", "2026-05-12"},
-		{Due{Day: "2026-06-05", KM: 51_000}, "2026-06-05 false false", "2026-05-06"},
-		{Due{Day: "2027-01-01", KM: 49_000, Reached: true}, " false true", "2026-06-01"},
+		{answers.OpenService{Day: "2026-07-02"}, "", "2026-06-02"},
+		{answers.OpenService{Day: "2026-07-01"}, "2026-07-01 false false", "2026-06-01"},
+		{answers.OpenService{Day: "2026-05-31"}, "2026-05-31 false true", "2026-05-01"},
+		{answers.OpenService{Day: "2026-05-31", LastDay: "2026-06-01"}, "2026-05-31 false false", "2026-05-01"},
+		{answers.OpenService{Day: "2027-01-01", Expected: "2026-06-11"}, "2026-06-11 true false", "2026-05-12"},
+		{answers.OpenService{Day: "2027-01-01", State: answers.Overdue}, " false true", "2026-06-01"},
 	} {
-		test.due.Kind = Service
-		facts, got := van(Due{Kind: Service, Day: "2030-01-01"}, test.due), ""
+		test.service.LastDay = cmp.Or(test.service.LastDay, test.service.Day)
+		facts, got := van(answers.OpenService{Day: "2030-01-01", LastDay: "2030-01-01"}, test.service), ""
 		for _, alert := range facts.DueSoon(today) {
 			got += fmt.Sprint(alert.Day, " ", alert.Estimated, alert.Overdue)
 		}
 		if from := dayOf(facts.firstAlert(today)); got != test.want || from != test.from {
-			t.Errorf("%+v: %q from %s, want %q from %s", test.due, got, from, test.want, test.from)
+			t.Errorf("%+v: %q from %s, want %q from %s", test.service, got, from, test.want, test.from)
 		}
 	}
 }
 
 func TestWrongMileageWithholdsThePace(t *testing.T) {
-	facts := van(Due{Kind: Service, KM: 51_000})
-	if facts.Verdict = buyer.No; len(facts.DueSoon(today)) > 0 {
-		t.Error("a date was estimated from a mileage that is known to be wrong")
+	facts := van()
+	before := facts.Dates("", 51_000, today).Likely
+	if facts.Verdict = buyer.No; before != "2026-06-11" || facts.Dates("", 51_000, today).Likely != "" {
+		t.Errorf("the estimate was %q, and must be withheld once the mileage is known to be wrong", before)
+	}
+}
+
+func TestFactsOfAnEarlierVersionAreUsedAndReadAgain(t *testing.T) {
+	db, facts := storetest.Open(t), new(Store)
+	storetest.Update(t, db, func(tx *store.Tx) error {
+		_, err := readmodel.Retain(tx, "V", today)
+		return errors.Join(err, tx.Exec(`INSERT INTO vehicle_facts (vin, refresh_at, facts) VALUES ('V', ?, ?)`,
+			tx.Now().Add(otherRefresh),
+			`{"vin":"V","due":[{"kind":"service","km":1,"reached":true},{"kind":"inspection","day":"2030-01-01"}]}`))
+	})
+	f := storetest.Read(t, db, func(tx *store.Tx) (*Facts, error) { return facts.Get(tx, "V") })
+	if f.NextService(today).State != answers.Overdue || f.NextInspection(today).Day != "2030-01-01" {
+		t.Errorf("services %+v, inspection %+v", f.Services, f.Due)
+	}
+	for _, want := range []int{1, 0} { // only the first call after the upgrade expires the facts
+		storetest.Update(t, db, expireOutdated)
+		if got := storetest.Value[int](t, db, `SELECT count(*) FROM vehicle_facts WHERE refresh_at = 0`); got != want {
+			t.Errorf("%d histories are due to be read, want %d", got, want)
+		}
+		storetest.Update(t, db, func(tx *store.Tx) error { return tx.Exec(`UPDATE vehicle_facts SET refresh_at = 1`) })
 	}
 }
 
@@ -73,7 +97,7 @@ func TestCacheFollowsRollbackAndLossOfAccess(t *testing.T) {
 }
 
 func TestFindingsChangeWithTheDate(t *testing.T) {
-	facts := van(Due{Kind: Inspection, Day: dayOf(today)})
+	facts := &Facts{Due: []Due{{Kind: Inspection, Day: dayOf(today)}}}
 	if facts.Today(today).Due[0].Overdue || !facts.Today(today.AddDate(0, 0, 1)).Due[0].Overdue {
 		t.Error("an inspection must become overdue on the day after it expires")
 	}

@@ -84,6 +84,7 @@ func (s *Store) Load(tx *store.Tx, vin string, version int64) (*Facts, error) {
 	if err := tx.Get(`SELECT facts FROM vehicle_facts WHERE version = ?`, version).Scan(store.JSON(f)); err != nil {
 		return nil, err
 	}
+	f.upgrade()
 	s.cache(tx, version, f)
 	return f, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -48,26 +49,41 @@ func alertsBesideVerdict(history *readmodel.History, lang i18n.Language) []form.
 	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool { return alert.Text.String() == stated })
 }
 
-// DueServices lists the services that are due according to the manufacturer's plans. The argument km is the
-// vehicle's current total distance, which the history may not show yet. Pass 0 to use only the history.
+// DueServices lists the services that are overdue, due, due soon or unclear. The argument km is the vehicle's current
+// total distance, which the history may not show yet. Pass 0 to use only the history.
 func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {
-	for _, plan := range history.Meaning.Answers.Plans {
-		for _, interval := range plan.Intervals {
-			next := interval.Services[len(interval.Services)-1]
-			dueKM := *cmp.Or(next.DueKM, new(int64))
-			fact := form.Fact{Tone: "warn", Detail: i18n.M("alert.operations", "operations", interval.Operations)}
-			switch limit := DayOrDistance(next.DueDay, dueKM); {
-			case next.Outcome == answers.Overdue, dueKM > 0 && km > dueKM+interval.ToleranceKM:
-				fact.Text = i18n.M("alert.service_overdue", "limit", limit)
-			case next.Outcome == answers.Due, dueKM > 0 && km >= dueKM:
-				fact.Text = i18n.M("alert.service_due", "limit", limit)
-			default:
-				continue
-			}
-			facts = append(facts, fact)
+	for _, service := range history.Meaning.Answers.Outstanding(km) {
+		fact, limit := form.Fact{Tone: "warn"}, ServiceLimit(history, service)
+		switch {
+		case service.State == answers.Overdue:
+			fact.Text = i18n.M("alert.service_overdue", "limit", limit)
+		case service.State == answers.Due:
+			fact.Text = i18n.M("alert.service_due", "limit", limit)
+		case service.Soon:
+			fact.Text = i18n.M("alert.service_soon", "limit", limit)
+		case service.State == answers.Unclear:
+			fact.Tone, fact.Text = "none", i18n.M("alert.service_unclear", "limit", limit)
+		default:
+			continue
 		}
+		if fact.Detail = i18n.M("alert.advised"); service.Plan != "" {
+			fact.Detail = i18n.M("alert.operations", "operations", service.Operations)
+		}
+		facts = append(facts, fact)
 	}
 	return facts
+}
+
+// ServiceLimit states when a service is due, with its distance as the vehicle's odometer will show it.
+func ServiceLimit(history *readmodel.History, service answers.OpenService) i18n.Message {
+	if service.Day == "" && service.KM == 0 {
+		return i18n.M("alert.limit_unknown")
+	}
+	unit := "KMT"
+	if history.Last != nil {
+		unit = history.OdometerUnit()
+	}
+	return dayOr(service.Day, scalar.Distance{Value: service.OdometerKM, Unit: "KMT"}.In(unit), unit)
 }
 
 // Warranties states for each warranty whether it is in force, and gives the reason if it is not. The argument km has

@@ -133,7 +133,7 @@ func tiles(history *readmodel.History) (all []Tile) {
 			Detail: day(last.At.Format(time.DateOnly)),
 		})
 	}
-	all = append(all, Due(history)...)
+	all = append(all, Due(history, 0)...)
 	for _, cover := range history.Covers() {
 		all = append(all, Tile{
 			Label: i18n.M("vehicle.warranty"), Value: CodeLabel("component", cover.Coverage), Detail: CoverLimit(cover),
@@ -154,13 +154,15 @@ func CoverLimit(cover answers.Cover) i18n.Message {
 }
 
 // DayOrDistance describes a limit that is a calendar day, a mileage in kilometres, or whichever comes first.
-func DayOrDistance(date string, km int64) i18n.Message {
+func DayOrDistance(date string, km int64) i18n.Message { return dayOr(date, km, "KMT") }
+
+func dayOr(date string, distance int64, unit string) i18n.Message {
 	var limits []i18n.Message
 	if date != "" {
 		limits = append(limits, day(date))
 	}
-	if km > 0 {
-		limits = append(limits, i18n.Distance(km, "KMT"))
+	if distance > 0 {
+		limits = append(limits, i18n.Distance(distance, unit))
 	}
 	return i18n.Or(limits...)
 }
@@ -168,11 +170,11 @@ func DayOrDistance(date string, km int64) i18n.Message {
 func day(date string) i18n.Message { return i18n.Value(i18n.Day(date)) }
 
 // Due returns tiles for the next service and the inspection status. A tile is omitted if the history has no data for
-// it.
-func Due(history *readmodel.History) (due []Tile) {
-	if next := history.Meaning.Answers.Next; next != nil {
-		tile := Tile{Label: i18n.M("vehicle.next_service"), Value: DayOrDistance(next.Day, next.KM)}
-		if next.Outcome == answers.Overdue || next.Outcome == answers.Due {
+// it. The argument km has the same meaning as for DueServices.
+func Due(history *readmodel.History, km int64) (due []Tile) {
+	if services := history.Meaning.Answers.Outstanding(km); len(services) > 0 {
+		tile := Tile{Label: i18n.M("vehicle.next_service"), Value: ServiceLimit(history, services[0])}
+		if services[0].Soon {
 			tile.Tone = "warn"
 		}
 		due = append(due, tile)
