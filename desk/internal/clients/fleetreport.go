@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/internal/export"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // previewRows is the number of rows of each table on the overview.
@@ -27,7 +28,8 @@ var errPeriod = i18n.NewError("field", i18n.M("fleet.period.invalid"))
 // parseFilter reads the report's filters from the request. The period defaults to the twelve months ending today.
 func (p fleetPages) parseFilter(r *ui.Request) (fleets.Filter, error) {
 	parse := func(name string, fallback time.Time) (time.Time, error) {
-		return time.ParseInLocation(time.DateOnly, cmp.Or(r.FormValue(name), fallback.Format(time.DateOnly)), r.Printer.Zone)
+		day := cmp.Or(scalar.NormaliseDay(r.FormValue(name)), fallback.Format(time.DateOnly))
+		return time.ParseInLocation(time.DateOnly, day, r.Printer.Zone)
 	}
 	last, err := parse("to", p.Now().In(r.Printer.Zone))
 	if err != nil {

@@ -55,6 +55,9 @@ func (l layout) notes() []i18n.Message {
 	if l.Total.Unpriced > 0 {
 		notes = append(notes, i18n.M("fleet.note.unpriced", "count", l.Total.Unpriced))
 	}
+	if l.Unclear > 0 {
+		notes = append(notes, i18n.M("fleet.note.unclear", "count", l.Unclear))
+	}
 	if l.Unread > 0 {
 		notes = append(notes, i18n.M("fleet.note.unread", "count", l.Unread))
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // vehiclePages serves each vehicle's page, its repair orders and the requests that its owner can make.
@@ -58,7 +59,8 @@ func (p vehiclePages) card(r *ui.Request, vin string) (err error) {
 		CanRequest:  r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
 		CanSeeCosts: r.Principal.Can(authz.ViewInvoices),
 		Filter: vehicles.Filter{
-			Work: r.FormValue("work"), From: r.FormValue("from"), To: r.FormValue("to"), CostOver: costOver,
+			Work: r.FormValue("work"), CostOver: costOver,
+			From: scalar.NormaliseDay(r.FormValue("from")), To: scalar.NormaliseDay(r.FormValue("to")),
 			After: r.FormValue("after"),
 		},
 	}

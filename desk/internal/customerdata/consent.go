@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // consentMonths is the duration of a consent that is given in the portal, and the default for staff.
@@ -142,7 +143,7 @@ func (p consentPage) Submit(r *ui.Request, _ []form.Upload) (string, error) {
 		Customer: r.PathID("customer"), Purpose: consent.Purpose(posted("purpose")), Channels: r.PostForm["channel"],
 		Granted: posted("do") == "grant", Wording: posted("wording"), Source: posted("source"),
 	}
-	expires, _ := time.Parse(time.DateOnly, posted("expires")) // the service rejects the zero time
+	expires, _ := time.Parse(time.DateOnly, scalar.NormaliseDay(posted("expires"))) // the service rejects the zero time
 	if inPortal(r) {
 		d.Customer, d.Wording, d.Source = r.Principal.Client, r.Printer.Text(wording(r, d.Granted)), "portal"
 		expires = p.defaultExpiry()

@@ -132,7 +132,7 @@ func postedConditions(r *ui.Request) (conditions []segments.Condition) {
 			Operator: segments.Operator(posted("operator")), Value: posted("value"), Exclude: posted("exclude") == "true",
 		}
 		if c.Kind, c.Field, _ = strings.Cut(posted("field"), "."); c.Kind != "" || c.Value != "" {
-			conditions = append(conditions, c)
+			conditions = append(conditions, c.Normalised())
 		}
 	}
 	return conditions

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/internal/export"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 func segmentPath(id int64) string { return fmt.Sprint("/segments/", id) }
@@ -128,7 +129,8 @@ func campaignSpec(now time.Time) form.Spec {
 func (p segmentPage) Submit(r *ui.Request, _ []form.Upload) (string, error) {
 	posted := r.PostFormValue
 	id, err := p.Segments.StartCampaign(r.Context(), r.Principal, posted("id"), segments.Plan{
-		Segment: r.PathID("segment"), Name: strings.TrimSpace(posted("name")), Sent: posted("sent"),
+		Segment: r.PathID("segment"), Name: strings.TrimSpace(posted("name")),
+		Sent: scalar.NormaliseDay(posted("sent")),
 		Days: ui.WholeNumber(posted("days")), ControlPercent: ui.WholeNumber(posted("control")),
 	})
 	return campaignPath(id), err

@@ -12,9 +12,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
-func tableField(layout parts.Layout) form.Field {
+func tableField(layout table.Layout) form.Field {
 	f := required("file", form.File)
 	f.Accept = ".csv,.tsv,.txt,.xlsx,.gz"
 	f.Help = i18n.M("parts.file.help", "columns", layout.Required)

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // orderView is the data that the pages of a saved repair order share.
@@ -73,7 +74,7 @@ func (p visitPages) finish(r *ui.Request) error {
 func (p visitPages) setProgress(r *ui.Request) error {
 	posted := func(prefix string) visits.Progress {
 		stage := visits.Stage(r.PostFormValue(prefix + "stage"))
-		return visits.Progress{Stage: stage, Expected: r.PostFormValue(prefix + "expected")}
+		return visits.Progress{Stage: stage, Expected: scalar.NormaliseDay(r.PostFormValue(prefix + "expected"))}
 	}
 	return p.showResult(r, p.Visits.SetProgress(r.Context(), r.Principal, r.PathValue("id"), posted("seen_"), posted("")))
 }

@@ -2,12 +2,12 @@ package casework
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -39,8 +39,8 @@ func (c *caseFile) orderPart() *action {
 			},
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
-			quantity, err := strconv.ParseInt(i18n.Ungroup(in.text("pieces")), 10, 32)
-			if err != nil || quantity < 1 || quantity > maxQuantity {
+			quantity, ok := scalar.ParseWhole(in.text("pieces"))
+			if !ok || quantity < 1 || quantity > maxQuantity {
 				return invalid("pieces", i18n.M("part.invalid_quantity", "limit", maxQuantity))
 			}
 			if in.has("unique") && !in.hasFile("technical_description") {

@@ -18,6 +18,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/media"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -201,7 +202,7 @@ func (s *Service) Create(ctx context.Context, by authz.Principal, vin string, po
 		return Report{}, err
 	}
 	r := Report{
-		ID: posted.Values.Get("id"), VIN: vin, Day: posted.Values.Get("day"),
+		ID: posted.Values.Get("id"), VIN: vin, Day: scalar.NormaliseDay(posted.Values.Get("day")),
 		Description: strings.TrimSpace(posted.Values.Get("text")),
 	}
 	const maxZoneOffset = 14 * time.Hour

@@ -34,6 +34,7 @@ type Report struct {
 	Present int // number of vehicles that are in a workshop
 	Overdue int // number of alerts in Due that are overdue
 	Unread  int // number of vehicles whose history is not available
+	Unclear int // number of vehicles whose records do not show whether a service is due
 }
 
 // Choices holds the values by which the whole fleet can be filtered.
@@ -187,6 +188,9 @@ func (r *Report) addAlerts(v *Vehicle) {
 	}
 	for _, alert := range today.Cover {
 		r.Cover = append(r.Cover, Alert{Alert: alert, Vehicle: v})
+	}
+	if today.Unclear {
+		r.Unclear++
 	}
 	if v.Unread {
 		r.Unread++

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -71,7 +72,8 @@ func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (
 	send := func(ctx context.Context, posted form.Submission) (Result, error) {
 		field := posted.Values.Get
 		booking := visits.Booking{
-			ID: field("id"), Client: by.Client, Vehicle: vin, Day: field("day"), Request: field("request"),
+			ID: field("id"), Client: by.Client, Vehicle: vin, Request: field("request"),
+			Day: scalar.NormaliseDay(field("day")),
 		}
 		return Result{Path: RepairPath(booking.ID)}, s.DB.Update(ctx, func(tx *store.Tx) error {
 			return s.book(tx, by, booking, vehicles.OwnedFrom(by, history))

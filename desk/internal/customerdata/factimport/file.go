@@ -6,7 +6,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
 // Limits of an import. Other users cannot save anything while it is being stored.
@@ -22,14 +22,14 @@ const Consents = "consent"
 var PersonColumns = []string{"customer", "customer_id", "name", "first_name", "last_name", "email", "phone"}
 
 // Layout returns the columns of a kind, which is Consents or one of facts.Kinds.
-func Layout(kind string) parts.Layout {
+func Layout(kind string) table.Layout {
 	if kind == Consents {
-		return parts.Layout{
+		return table.Layout{
 			Required: []string{"id", "date", "purpose", "channels", "granted", "wording"},
 			Optional: slices.Concat([]string{"expires"}, PersonColumns), MaxRows: MaxRows,
 		}
 	}
-	layout := parts.Layout{Required: []string{"id", "date"}, MaxRows: MaxRows}
+	layout := table.Layout{Required: []string{"id", "date"}, MaxRows: MaxRows}
 	layout.Optional = slices.DeleteFunc(slices.Clone(facts.Kinds[kind].Fields), func(f string) bool { return f == "date" })
 	if slices.Contains(layout.Optional, "amount") {
 		layout.Optional = append(layout.Optional, "currency")
@@ -40,17 +40,13 @@ func Layout(kind string) parts.Layout {
 	return layout
 }
 
-func columnsOf(kind string) []string {
-	layout := Layout(kind)
-	return slices.Concat(layout.Required, layout.Optional)
-}
-
 func readFile(kind string, data []byte) (rows []Row, err error) {
 	if len(data) > MaxFileBytes {
 		return nil, form.Errors{"file": i18n.M("form.file_too_large", "limit", MaxFileBytes>>20)}
 	}
-	columns := columnsOf(kind)
-	err = Layout(kind).Read(data, func(cells parts.Row) error {
+	layout := Layout(kind)
+	columns := layout.Columns()
+	err = form.ReadTable(layout, data, func(cells table.Record) error {
 		row := Row{Values: map[string]string{}, line: cells.Line}
 		for _, column := range columns {
 			if value := cells.Get(column); value != "" {

@@ -2,6 +2,7 @@ package factimport
 
 import (
 	"errors"
+	"maps"
 	"reflect"
 	"testing"
 	"time"
@@ -9,21 +10,18 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 )
 
-func TestParseDay(t *testing.T) {
-	for _, test := range []struct {
-		text  string
-		order DateOrder
-		want  string
-	}{
-		{"2027-04-03T23:30:00-05:00", "", "2027-04-03"}, {"2027/4/3", MonthFirst, "2027-04-03"},
-		{"20270403", "", "2027-04-03"}, {"03.04.2027", MonthFirst, "2027-04-03"}, {"April 3, 2031", "", "2031-04-03"},
-		{"03/04/2027", DayFirst, "2027-04-03"}, {"04/03/27", MonthFirst, "2027-04-03"}, {"04/04/2027", "", "2027-04-04"},
-		{"03/04/2027", "", ""}, {"13/04/2027", MonthFirst, ""}, {"04/13/2027", DayFirst, ""}, {"0001-01-01", "", ""},
-		{"2027-04-031", "", ""}, {"today", "", ""}, {"now", "", ""}, {"", "", ""},
-	} {
-		if got, problem := parseDay(test.text, test.order); got != test.want || problem.IsZero() != (got != "") {
-			t.Errorf("%+v: got %q, %v", test, got, problem)
-		}
+func TestValuesFollowTheFile(t *testing.T) {
+	rows, err := readFile("service", []byte("id,date,name,mileage\n1,03/04/2026,A,52300 miles\n2,01/31/2026,B,48.200 km\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	entries, err := parseRows("service", rows, conventions{})
+	if want := map[string]string{"date": "2026-03-04", "mileage": "84169"}; err != nil || !maps.Equal(entries[0].Fields, want) {
+		t.Fatalf("got %+v, %v; want %v first", entries, err, want)
+	}
+	_, err = parseRows("service", rows[:1], conventions{})
+	if errs, _ := errors.AsType[form.Errors](err); errs["file"].ID != "form.table.cell" {
+		t.Errorf("an ambiguous date gives %v", err)
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
-	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -40,18 +39,18 @@ func locate(rows []Row, index int, err error) error {
 	if !ok {
 		return err
 	}
-	column := slices.Min(slices.Collect(maps.Keys(errs)))
 	if line := rows[index].line; line != 0 {
-		return parts.Row{Line: line}.Invalid(column, errs[column])
+		return form.InRow(line, errs)
 	}
+	column := slices.Min(slices.Collect(maps.Keys(errs)))
 	return form.Errors{fmt.Sprintf("items[%d].%s", index, column): errs[column]}
 }
 
 func parseRows(kind string, rows []Row, c conventions) ([]entry, error) {
 	if len(rows) == 0 || len(rows) > MaxRows {
-		return nil, form.Errors{"items": i18n.M("parts.error.lines", "limit", MaxRows)}
+		return nil, form.Errors{"items": i18n.M("form.table.rows", "limit", MaxRows)}
 	}
-	columns, rows := columnsOf(kind), slices.Clone(rows)
+	columns, rows := Layout(kind).Columns(), slices.Clone(rows)
 	for i, row := range rows {
 		rows[i].Values = map[string]string{}
 		for column, text := range row.Values {
@@ -62,9 +61,7 @@ func parseRows(kind string, rows []Row, c conventions) ([]entry, error) {
 			rows[i].Values[column] = cleanText(text)
 		}
 	}
-	if c.dates == "" {
-		c.dates = inferDateOrder(rows, columns)
-	}
+	c.order = c.dates.resolve(rows, columns)
 	entries, seen := make([]entry, len(rows)), map[string]bool{}
 	for i, row := range rows {
 		e, errs := parseRow(kind, row.Values, c)
@@ -90,7 +87,7 @@ func parseRow(kind string, values map[string]string, c conventions) (e entry, er
 		}
 		c.currency = currency
 	}
-	e.Fields["date"], errs["date"] = parseDay(values["date"], c.dates)
+	e.Fields["date"], errs["date"] = c.parseDay(values["date"])
 	for _, field := range facts.Kinds[kind].Fields {
 		if values[field] != "" {
 			e.Fields[field], errs[field] = c.parse(field, values[field])
@@ -154,7 +151,7 @@ func parseDecision(values map[string]string, c conventions, errs form.Errors) co
 	}
 	if d.Granted { // exports often retain the expiry of a withdrawn consent
 		var day string
-		day, errs["expires"] = parseDay(values["expires"], c.dates)
+		day, errs["expires"] = c.parseDay(values["expires"])
 		d.Expires, _ = time.Parse(time.DateOnly, day)
 	}
 	return d

@@ -1,6 +1,7 @@
 package factimport
 
 import (
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -21,15 +22,13 @@ const (
 	maxText = 2000
 )
 
-var (
-	zeroDecimals = regexp.MustCompile(`[.,]00?$`)
-	kilometres   = regexp.MustCompile(`(?i) ?km$`)
-	roundedOff   = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`) // a long number that a spreadsheet has damaged
-)
+// roundedOff matches a long number that a spreadsheet has damaged.
+var roundedOff = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
 
 // conventions determine the meaning of values that depend on a locale.
 type conventions struct {
-	dates    DateOrder
+	dates    DateOrder    // as specified by the user
+	order    scalar.Order // in effect; set by parseRows
 	currency string
 }
 
@@ -61,16 +60,17 @@ func checkID(text string) i18n.Message {
 func (c conventions) parse(field, text string) (value string, problem i18n.Message) {
 	switch facts.FieldTypes[field] {
 	case facts.Day:
-		return parseDay(text, c.dates)
+		return c.parseDay(text)
 	case facts.Number:
+		var unit string
 		if field == "mileage" {
-			text = kilometres.ReplaceAllString(text, "")
+			text, unit = scalar.CutUnit(text)
 		}
 		n, ok := parseNumber(text)
-		if !ok {
+		if !ok || unit == "SMI" && n > scalar.MaxDistance {
 			return "", i18n.M("factimport.error.number")
 		}
-		return strconv.FormatInt(n, 10), problem
+		return strconv.FormatInt(scalar.Distance{Value: n, Unit: unit}.In("KMT"), 10), problem
 	case facts.Amount:
 		amount, _ := scalar.ParseAmount(text, c.currency)
 		if amount.Currency == "" {
@@ -92,6 +92,6 @@ func (c conventions) parse(field, text string) (value string, problem i18n.Messa
 
 // parseNumber reads a whole number such as 48200, "48 200" or "48.200,00".
 func parseNumber(text string) (int64, bool) {
-	n, err := strconv.ParseUint(i18n.Ungroup(zeroDecimals.ReplaceAllString(text, "")), 10, 32)
-	return int64(n), err == nil
+	n, ok := scalar.ParseWhole(text)
+	return n, ok && n <= math.MaxUint32
 }

@@ -75,6 +75,20 @@ func (c Condition) Label() i18n.Message {
 	return i18n.M("segments.condition", "field", field, "operator", c.Operator.Label(), "value", value)
 }
 
+// Normalised rewrites a typed date, distance or number in its stored form. It leaves invalid values unchanged.
+func (c Condition) Normalised() Condition {
+	switch t := fieldType(c.Field); {
+	case c.Operator.countsDays():
+	case t == facts.Day:
+		c.Value = scalar.NormaliseDay(c.Value)
+	case t == facts.Number:
+		if d, ok := scalar.ParseDistance(c.Value); ok && (d.Unit == "" || c.Field == "mileage") {
+			c.Value = strconv.FormatInt(d.In("KMT"), 10)
+		}
+	}
+	return c
+}
+
 // checkOperator returns a message if the operator does not apply to the field.
 func (c Condition) checkOperator() i18n.Message {
 	applicable := operatorsByType[fieldType(c.Field)]

@@ -1,7 +1,6 @@
 package i18n
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -84,18 +83,6 @@ func (p *Printer) localise(number string) string {
 		out.WriteString(usage.decimal + fraction)
 	}
 	return out.String()
-}
-
-var groupedDigits = regexp.MustCompile(`^\d{1,3}((,\d{3})+|(\.\d{3})+|([ \x{a0}\x{202f}'’]\d{3})+)$`)
-
-// Ungroup removes the thousands separators of any supported language from a whole number: "84.210" becomes "84210".
-// From other text, such as "84.21", it removes only the surrounding white space.
-func Ungroup(text string) string {
-	text = strings.TrimSpace(text)
-	if !groupedDigits.MatchString(text) {
-		return text
-	}
-	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), "")
 }
 
 // Date formats the day on which t falls in the printer's zone: 2 January 2026.

@@ -1,7 +1,6 @@
 package i18n
 
 import (
-	"strconv"
 	"testing"
 	"time"
 
@@ -45,7 +44,7 @@ func FuzzPrintedNumbersReadBack(f *testing.F) {
 		n := int64(seed)
 		for _, lang := range Languages {
 			p := NewPrinter(lang, nil)
-			if got := Ungroup(p.Number(n)); got != strconv.FormatInt(n, 10) {
+			if got, ok := scalar.ParseWhole(p.Number(n)); !ok || got != n {
 				t.Errorf("%q reads back as %s", p.Number(n), got)
 			}
 			amount := scalar.Amount{Hundredths: n, Currency: "GBP"}

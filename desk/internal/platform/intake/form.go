@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -129,17 +130,19 @@ func (f *Form) UploadedFields() (fields []string) {
 	return fields
 }
 
-// Validate checks required fields, lengths, choices and dates. It also checks that every file belongs to a field of
-// the form.
+// Validate checks required fields, lengths, choices and dates, and rewrites valid dates as YYYY-MM-DD. It also checks
+// that every file belongs to a field of the form.
 func (f *Form) Validate(spec form.Spec) form.Errors {
 	errs := spec.Validate(f.Values, f.UploadedFields())
 	for _, field := range spec.Fields {
 		if !validChoices(field, f.Values[field.Name]) {
 			errs[field.Name] = i18n.M("case.invalid_choice")
 		}
-		if day := strings.TrimSpace(f.Values.Get(field.Name)); field.Kind == form.Date && day != "" {
-			if _, err := time.Parse(time.DateOnly, day); err != nil {
+		if typed := strings.TrimSpace(f.Values.Get(field.Name)); field.Kind == form.Date && typed != "" {
+			if day, err := scalar.ParseDay(typed, scalar.UnknownOrder); err != nil {
 				errs[field.Name] = i18n.M("case.invalid_date")
+			} else {
+				f.Values.Set(field.Name, day)
 			}
 		}
 	}

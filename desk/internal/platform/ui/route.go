@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Handler serves a request. A returned error is shown as an error page.
@@ -79,11 +80,14 @@ func WithVIN(handler func(r *Request, vin string) error) Handler {
 // PathID returns a numeric parameter of the path, as WholeNumber does.
 func (r *Request) PathID(name string) int64 { return WholeNumber(r.PathValue(name)) }
 
-// WholeNumber parses an ID, revision or quantity. For invalid text it returns -1, which every service rejects.
+// WholeNumber parses an ID, a revision or a typed quantity such as "1 200". For invalid text it returns -1, which
+// every service rejects.
 func WholeNumber(text string) int64 {
-	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-	if err != nil {
-		return -1
+	if n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64); err == nil { // an ID may be longer than a quantity
+		return n
 	}
-	return n
+	if n, ok := scalar.ParseDecimal(text, 0); ok {
+		return n
+	}
+	return -1
 }

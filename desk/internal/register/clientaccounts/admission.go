@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Admit processes an AdmissionForm for a customer. It assigns the vehicles and, unless the customer is already a
@@ -76,7 +77,7 @@ func readOwnedFrom(typed string, now time.Time, errs form.Errors) time.Time {
 	if typed == "" {
 		return now
 	}
-	day, err := time.Parse(time.DateOnly, typed)
+	day, err := time.Parse(time.DateOnly, scalar.NormaliseDay(typed))
 	if err != nil || day.After(now.AddDate(0, 0, 1)) {
 		errs["since"] = i18n.M("portal.past_date")
 	}

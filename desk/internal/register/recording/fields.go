@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
-	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -51,7 +51,11 @@ func (f *fields) input(field form.Field) string {
 	}
 	field.Value = cmp.Or(f.initial[field.Name], field.Value)
 	f.spec.Fields = append(f.spec.Fields, field)
-	return strings.Join(strings.Fields(f.values.Get(field.Name)), " ")
+	typed := strings.Join(strings.Fields(f.values.Get(field.Name)), " ")
+	if field.Kind == form.Date {
+		return scalar.NormaliseDay(typed)
+	}
+	return typed
 }
 
 // codes returns one form option per code, with a translated label.
@@ -217,15 +221,11 @@ func parseNumber(name string, kind record.Whole, typed string) (jcs.Value, i18n.
 	scale := int64(math.Pow10(places))
 	problem := i18n.M("record.error.number",
 		"min", strconv.FormatInt(kind.Min/scale, 10), "max", strconv.FormatInt(kind.Max/scale, 10))
-	if km, unit, ok := visits.ParseMileage(typed, "KMT"); kind.Max == record.MaxOdometer && ok && unit == "KMT" {
-		return jcs.Number(km), problem
+	if d, ok := scalar.ParseDistance(typed); kind.Max == record.MaxOdometer && ok {
+		return jcs.Number(d.In("KMT")), problem
 	}
-	whole, fraction, _ := strings.Cut(strings.Replace(typed, ",", ".", 1), ".")
-	if len(fraction) > places || !strings.ContainsAny(whole, "0123456789") {
-		return jcs.Value{}, problem
-	}
-	number, err := strconv.ParseInt(whole+fraction+strings.Repeat("0", places-len(fraction)), 10, 64)
-	if err != nil {
+	number, ok := scalar.ParseDecimal(typed, places)
+	if !ok {
 		return jcs.Value{}, problem
 	}
 	return jcs.Number(number), problem

@@ -246,6 +246,7 @@ func TestPaymentImportIsAtomicAndRepeatable(t *testing.T) {
 	const good = "Date;Amount;Reference;Invoice;Customer\n30.12.2026;20,00;T1;INV-2026-00001;\n2026-12-31;5;T2;;1\n"
 	for row, column := range map[string]string{
 		"2027-01-01;5;T3;;1":               "date",
+		"03/04/2026;5;T3;;1":               "date",
 		"2026-12-31;5 GBP;T3;;1":           "amount",
 		"2026-12-31;5;;;1":                 "reference",
 		"2026-12-31;5;T2;;1":               "reference",
@@ -256,8 +257,9 @@ func TestPaymentImportIsAtomicAndRepeatable(t *testing.T) {
 		_, err := f.ImportPayments(t.Context(), admin, []byte(good+row))
 		f.refuses(err, "Row 4, column "+column)
 	}
-	for _, expected := range []billing.ImportResult{{Added: 2}, {Skipped: 2}} {
-		result, err := f.ImportPayments(t.Context(), admin, []byte(good))
+	respelt := strings.NewReplacer("30.12.2026", "30/12/2026", "2026-12-31", "20261231").Replace(good)
+	for i, expected := range []billing.ImportResult{{Added: 2}, {Skipped: 2}, {Skipped: 2}} {
+		result, err := f.ImportPayments(t.Context(), admin, []byte([]string{good, good, respelt}[i]))
 		f.must(err)
 		want(t, "result", result, expected)
 		want(t, "balance", f.state().Balance.Hundredths, 95_00)

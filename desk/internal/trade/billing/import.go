@@ -1,23 +1,21 @@
 package billing
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"io"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
-// maxImportRows limits the size of a payment file, because an import blocks other database writes while it runs.
-const maxImportRows = 2000
+// paymentLayout limits the size of a payment file, because an import blocks other database writes while it runs.
+var paymentLayout = table.Layout{
+	Required: []string{"date", "amount", "reference"}, Optional: []string{"invoice", "customer"},
+	MaxRows: 2000, MayBeEmpty: true, IgnoreOthers: true,
+}
 
 // ImportResult counts the rows of a payment file.
 type ImportResult struct {
@@ -35,7 +33,7 @@ func (s *Service) ImportPayments(ctx context.Context, by authz.Principal, file [
 	if err := by.Require(authz.ManageBilling); err != nil {
 		return ImportResult{}, err
 	}
-	rows, err := readPayments(file)
+	rows, order, err := readPayments(file)
 	if err != nil {
 		return ImportResult{}, err
 	}
@@ -43,17 +41,17 @@ func (s *Service) ImportPayments(ctx context.Context, by authz.Principal, file [
 	err = s.DB.Update(ctx, func(tx *store.Tx) error {
 		seen := map[Entry]bool{}
 		for _, row := range rows {
-			p, err := row.resolve(tx)
+			p, err := row.resolve(tx, order)
 			if err != nil {
-				return row.locate(err)
+				return form.InRow(row.line, err)
 			}
 			switch recorded, err := p.isRecorded(tx); {
 			case err != nil:
-				return row.locate(err)
+				return form.InRow(row.line, err)
 			case p.Reference == "":
-				return row.locate(fieldError("reference", i18n.M("form.required")))
+				return form.InRow(row.line, fieldError("reference", i18n.M("form.required")))
 			case seen[p.Entry]:
-				return row.locate(errReferenceUsed)
+				return form.InRow(row.line, errReferenceUsed)
 			case recorded:
 				result.Skipped++
 			default:
@@ -72,62 +70,19 @@ func (s *Service) ImportPayments(ctx context.Context, by authz.Principal, file [
 	return result, nil
 }
 
-// locate adds the row and column to a validation error.
-func (r paymentRow) locate(err error) error {
-	errs, ok := errors.AsType[form.Errors](err)
-	if !ok {
-		return err
-	}
-	column := slices.Sorted(maps.Keys(errs))[0]
-	return fieldError("file", i18n.M("billing.bad_cell", "row", r.line, "column", column, "problem", errs[column]))
-}
-
-func readPayments(data []byte) (payments []paymentRow, err error) {
-	unreadable := fieldError("file", i18n.M("billing.bad_file"))
-	file, err := table.Open(bytes.NewReader(data))
-	if err != nil {
-		return nil, unreadable
-	}
-	found, err := file.Find(table.Options{}, func(header []string) error {
-		for _, name := range []string{"date", "amount", "reference"} {
-			if index := columnIndex(header, name); index < 0 || columnIndex(header[index+1:], name) >= 0 {
-				return errors.New("expected one column named " + name)
-			}
-		}
+// readPayments reads a file's rows, and the order in which its dates give the day and the month.
+func readPayments(data []byte) (payments []paymentRow, order scalar.Order, err error) {
+	var dates []string
+	err = form.ReadTable(paymentLayout, data, func(row table.Record) error {
+		dates = append(dates, row.Get("date"))
+		payments = append(payments, paymentRow{line: row.Line, Payment: Payment{
+			Invoice: row.Get("invoice"), Customer: row.Get("customer"), Date: row.Get("date"), Amount: row.Get("amount"),
+			Reference: row.Get("reference"),
+		}})
 		return nil
 	})
 	if err != nil {
-		return nil, unreadable
+		return nil, scalar.UnknownOrder, err
 	}
-	rows, err := found.Rows()
-	if err != nil {
-		return nil, unreadable
-	}
-	for {
-		row, err := rows.Next()
-		switch {
-		case err == io.EOF:
-			return payments, nil
-		case err != nil:
-			return nil, unreadable
-		case row.Err != nil || len(row.Cells) > len(found.Header):
-			return nil, fieldError("file", i18n.M("billing.bad_row", "row", row.Line))
-		case len(payments) == maxImportRows:
-			return nil, fieldError("file", i18n.M("billing.too_many_rows", "limit", maxImportRows))
-		}
-		cell := func(name string) string {
-			if index := columnIndex(found.Header, name); index >= 0 && index < len(row.Cells) {
-				return row.Cells[index]
-			}
-			return ""
-		}
-		payments = append(payments, paymentRow{line: row.Line, Payment: Payment{
-			Invoice: cell("invoice"), Customer: cell("customer"), Date: cell("date"), Amount: cell("amount"),
-			Reference: cell("reference"),
-		}})
-	}
-}
-
-func columnIndex(header []string, name string) int {
-	return slices.IndexFunc(header, func(cell string) bool { return strings.EqualFold(table.Trim(cell), name) })
+	return payments, scalar.InferOrder(dates), nil
 }

@@ -25,7 +25,7 @@ import (
 type Payment struct {
 	Invoice   string // invoice number
 	Customer  string // customer number
-	Date      string // YYYY-MM-DD or DD.MM.YYYY
+	Date      string
 	Amount    string // negative for a refund or a reversal
 	Reference string // the bank's unique reference
 }
@@ -36,7 +36,7 @@ func (s *Service) RecordPayment(ctx context.Context, by authz.Principal, formID 
 		if !drafts.ValidID(formID) {
 			return drafts.ErrInvalidForm
 		}
-		p, err := in.resolve(tx)
+		p, err := in.resolve(tx, scalar.UnknownOrder)
 		if err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ type validPayment struct {
 	invoice Document // zero if the payment is not for a particular invoice
 }
 
-func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
+func (in Payment) resolve(tx *store.Tx, order scalar.Order) (p validPayment, err error) {
 	p.Kind, p.Reference = PaymentKind, tidy(in.Reference)
 	p.customer, _ = strconv.ParseInt(in.Customer, 10, 64) // a malformed number matches no customer
 	if number := strings.ToUpper(tidy(in.Invoice)); number != "" {
@@ -96,24 +96,15 @@ func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
 	} else if p.paid.Currency != a.Seller.Currency {
 		errs["amount"] = i18n.M("billing.wrong_currency", "currency", a.Seller.Currency)
 	}
-	if p.Day = parseDay(in.Date); p.Day == "" || p.Day > a.Seller.localTime(tx.Now()).Format(time.DateOnly) {
+	if p.Day, err = scalar.ParseDay(in.Date, order); errors.Is(err, scalar.ErrDateOrder) {
+		errs["date"] = i18n.M("billing.date_order")
+	} else if p.Day < "2000" || p.Day > a.Seller.localTime(tx.Now()).Format(time.DateOnly) {
 		errs["date"] = i18n.M("billing.bad_date")
 	}
 	if utf8.RuneCountInString(p.Reference) > maxField {
 		errs["reference"] = i18n.M("form.too_long", "limit", maxField)
 	}
 	return p, errs.Err()
-}
-
-// parseDay converts a date to YYYY-MM-DD, or returns "" if it is invalid. It rejects dates with slashes, because
-// their order of day and month is ambiguous.
-func parseDay(text string) string {
-	for _, layout := range []string{time.DateOnly, "2.1.2006", "2006-01-02T15:04:05", time.DateTime} {
-		if day, err := time.Parse(layout, strings.TrimSpace(text)); err == nil && day.Year() >= 2000 {
-			return day.Format(time.DateOnly)
-		}
-	}
-	return ""
 }
 
 func (p validPayment) matches(e Entry) bool {

@@ -131,7 +131,7 @@ func (s *Service) examine(ctx context.Context, by authz.Principal, d *Draft) (kn
 // normalise returns a validated copy of items.
 func normalise(items []Item) ([]Item, error) {
 	if len(items) == 0 || len(items) > MaxLines {
-		return nil, form.Errors{"items": i18n.M("parts.error.lines", "limit", MaxLines)}
+		return nil, form.Errors{"items": i18n.M("form.table.rows", "limit", MaxLines)}
 	}
 	items = slices.Clone(items)
 	for i, item := range items {

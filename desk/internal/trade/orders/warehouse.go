@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strconv"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
@@ -14,6 +13,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/trade/stock"
+	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
 const maxBooked = 1_000_000 // maximum quantity of one item in a booking
@@ -54,14 +55,14 @@ type BookedItem struct {
 
 // StockLayout is the layout of a stock file. The number of rows is limited because the whole file is booked in one
 // transaction.
-var StockLayout = parts.Layout{Required: []string{"warehouse", "number", "quantity"}, MaxRows: 10_000}
+var StockLayout = table.Layout{Required: []string{"warehouse", "number", "quantity"}, MaxRows: 10_000}
 
 // ParseStock reads the items of a CSV or XLSX file.
 func ParseStock(data []byte) (items []BookedItem, err error) {
-	err = StockLayout.Read(data, func(row parts.Row) error {
-		quantity, err := strconv.ParseInt(row.Get("quantity"), 10, 64)
-		if err != nil {
-			return row.Invalid("quantity", i18n.M("parts.error.range", "min", 0, "max", maxBooked))
+	err = form.ReadTable(StockLayout, data, func(row table.Record) error {
+		quantity, ok := scalar.ParseDecimal(row.Get("quantity"), 0)
+		if !ok {
+			return form.CellError(row.Line, "quantity", i18n.M("parts.error.range", "min", 0, "max", maxBooked))
 		}
 		items = append(items, BookedItem{row.Get("warehouse"), row.Get("number"), quantity, row.Line})
 		return nil
@@ -79,7 +80,7 @@ func (s *Service) Book(ctx context.Context, by authz.Principal, key string, b Bo
 
 func (op operation) book(b Booking) error {
 	if len(b.Items) == 0 || len(b.Items) > StockLayout.MaxRows {
-		return form.Errors{"items": i18n.M("parts.error.lines", "limit", StockLayout.MaxRows)}
+		return form.Errors{"items": i18n.M("form.table.rows", "limit", StockLayout.MaxRows)}
 	}
 	if err := checkChoice("kind", b.Kind, []stock.Kind{stock.Received, stock.Counted}); err != nil {
 		return err
@@ -103,7 +104,7 @@ func (item BookedItem) locate(index int, err error) error {
 	errs, _ := errors.AsType[form.Errors](err)
 	for field, problem := range errs {
 		if item.row != 0 {
-			return parts.Row{Line: item.row}.Invalid(field, problem)
+			return form.CellError(item.row, field, problem)
 		}
 		err = form.Errors{ItemField(index, field): problem}
 	}

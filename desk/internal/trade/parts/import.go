@@ -200,7 +200,7 @@ func (s *staging) checkSuccessors() error {
 				return strings.Compare(e.key, key)
 			})
 			if steps == 0 && !found || steps == maxChain {
-				return Row{Line: e.line}.Invalid("superseded_by", i18n.M("parts.error.successor"))
+				return form.CellError(e.line, "superseded_by", i18n.M("parts.error.successor"))
 			}
 			key, superseded = s.successors[key]
 		}

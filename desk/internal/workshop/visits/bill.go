@@ -3,8 +3,8 @@ package visits
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -133,16 +133,10 @@ func scale(amount scalar.Amount, numerator, denominator int64) scalar.Amount {
 	return amount
 }
 
-var decimal = regexp.MustCompile(`^(\d{0,4})(?:[.,](\d{1,2}))?\pZ?[h%]?$`)
-
 // parseHundredths reads an optional number such as "1,5 h" or "20%".
 func parseHundredths(typed string, limit int64) (int64, bool) {
-	match := decimal.FindStringSubmatch(typed)
-	if match == nil {
-		return 0, false
-	}
-	value, err := strconv.ParseInt(match[1]+(match[2] + "00")[:2], 10, 64)
-	if err != nil || value > limit {
+	value, ok := scalar.ParseDecimal(cmp.Or(strings.TrimRight(typed, "h%"), "0"), 2)
+	if !ok || value < 0 || value > limit {
 		return 0, false
 	}
 	return value, true

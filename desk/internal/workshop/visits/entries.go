@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -41,12 +41,11 @@ func number(name string, value int64) jcs.Field {
 
 // ParseMileage reads a mileage such as "84,210", "84.210" or "52300 miles".
 func ParseMileage(typed, defaultUnit string) (value int64, unit string, ok bool) {
-	body := record.Lookup("odometer.reading/1").Typed(jcs.Make(text("value", i18n.Ungroup(typed))))
-	parsed := body.Get("value")
-	if parsed.Kind != jcs.Int || parsed.Int < 0 || parsed.Int > record.MaxOdometer {
+	d, ok := scalar.ParseDistance(typed)
+	if !ok || d.Value > record.MaxOdometer {
 		return 0, defaultUnit, false
 	}
-	return parsed.Int, cmp.Or(body.Get("unit").Str, defaultUnit), true
+	return d.Value, cmp.Or(d.Unit, defaultUnit), true
 }
 
 func readingEntry(vehicle string, value int64, unit string, confirmed []string) submit.Entry {
@@ -191,7 +190,7 @@ func ParseParts(typed string) (parts []jcs.Value, problem i18n.Message) {
 		}
 		hundredths := int64(100)
 		if match := quantityPrefix.FindStringSubmatch(part); match != nil {
-			if quantity, _ := strconv.ParseInt(match[1]+(match[2] + "00")[:2], 10, 64); quantity > 0 {
+			if quantity, _ := scalar.ParseDecimal(match[1]+"."+match[2], 2); quantity > 0 {
 				hundredths, part = quantity, match[3]
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // ParseEdit reads the fields of the check-in form. It accepts any input; Service.Review validates it.
@@ -23,9 +25,10 @@ func ParseEdit(values url.Values) Edit {
 		VIN: field("vin"), Mileage: field("km"), Unit: field("unit"), Order: field("order"),
 		Contact: Contact{Plate: field("plate"), Name: field("customer"), Phone: field("phone")},
 		Details: Details{
-			Day: field("expected"), Notes: multiLine(values.Get("notes")), Rate: field("rate"), VAT: field("vat"),
+			Notes: multiLine(values.Get("notes")), Rate: field("rate"), VAT: field("vat"),
 			OdometerWork: field("odometer"), OdometerAfter: field("km_after"),
-			NextDay: field("next_day"), NextMileage: field("next_km"),
+			Day: scalar.NormaliseDay(field("expected")), NextDay: scalar.NormaliseDay(field("next_day")),
+			NextMileage: field("next_km"),
 		},
 	}
 	edit.Intent = Intent(field("do"))

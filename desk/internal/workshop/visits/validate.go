@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/verify/judge"
 )
 
 // validate checks all fields except the VIN, mileage and contact details. Errors are keyed by form field, such as
@@ -108,7 +108,7 @@ func checkNotes(notes string) i18n.Message {
 
 func (in Input) nextServiceKM() (int64, bool) {
 	value, unit, ok := ParseMileage(in.NextMileage, in.Unit)
-	return value * judge.Length(unit) / judge.Length("KMT"), ok
+	return scalar.Distance{Value: value, Unit: unit}.In("KMT"), ok
 }
 
 // knownDetails returns the contact details that were typed into a visit or are on file for its vehicle.
