@@ -90,7 +90,7 @@ func TestBadFilesChangeNothing(t *testing.T) {
 		"number,name,price\n":          "between 1 and",
 		"number,name\nA,B\n":           `"price" is missing`,
 		"number,name,prize\nA,B,1\n":   `"prize" is unknown`,
-		start + "A,B\n":                "row 3",
+		start + "A,B\n":                "Row 3",
 		start + "--,B,1,,\n":           "Row 3, column number",
 		start + "7.7E+11,B,1,,\n":      "Row 3, column number",
 		start + "77-11,B,1,,\n":        "already in row 2",
