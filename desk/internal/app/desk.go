@@ -108,7 +108,8 @@ func (cfg Config) parse() (base platform.Config, err error) {
 	if cfg.PortalURL != "" {
 		base.SMTP = cfg.SMTP // mail is useless without the portal, because every mail links to it
 		if base.PortalURL, err = ui.ParseOrigin(cfg.PortalURL); err != nil || *base.PortalURL == *base.URL {
-			return base, fault.New("usage", "--portal-url", fmt.Sprintf("%.80q is not a valid address for the portal", cfg.PortalURL)).
+			problem := fmt.Sprintf("%.80q is not a valid address for the portal", cfg.PortalURL)
+			return base, fault.New("usage", "--portal-url", problem).
 				WithHint("give a scheme and host that differ from the desk's, such as https://portal.garage.example")
 		}
 	}

@@ -24,9 +24,10 @@ func Casework(a *Area) platform.Feature {
 		Permissions: []authz.Permission{authz.ViewCases, casework.HandleCases, authz.OpenCases},
 		Assets:      caseAssets,
 		Staff: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 60, Section: "cases", Label: i18n.M("menu.cases"), URL: "/cases", Permission: authz.ViewCases},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 60, Section: "cases", Label: i18n.M("menu.cases"), URL: "/cases",
+				Permission: authz.ViewCases,
+			}},
 			Routes: casePages{a}.routes(),
 		},
 	}

@@ -38,7 +38,10 @@ func Portal(a *Area) platform.Feature {
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{
 				{Position: 10, Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
-				{Position: 50, Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal},
+				{
+					Position: 50, Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings",
+					Permission: authz.UsePortal,
+				},
 			},
 			Routes: slices.Concat(
 				homePages{a}.routes(), vehiclePages{a}.routes(), settingsPages{a}.routes(), publicPages{a}.routes()),
@@ -55,9 +58,10 @@ func Fleets(a *Area) platform.Feature {
 		Permissions: []authz.Permission{fleets.ViewFleet},
 		Assets:      fleetAssets,
 		Portal: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 20, Section: "fleet", Label: i18n.M("menu.fleet"), URL: "/fleet", Permission: fleets.ViewFleet},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 20, Section: "fleet", Label: i18n.M("menu.fleet"), URL: "/fleet",
+				Permission: fleets.ViewFleet,
+			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /fleet", fleets.ViewFleet, p.showReport),
 				ui.Handle("GET /fleet/export", fleets.ViewFleet, p.exportReport),
@@ -106,9 +110,10 @@ func Damage(a *Area) platform.Feature {
 		Staff: platform.Site{Routes: append(p.damageRoutes(authz.OpenCases),
 			ui.Handle("POST /damage/{report}/claim", authz.OpenCases, p.claimDamage))},
 		Portal: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 30, Section: "damage", Label: i18n.M("menu.damage"), URL: "/damage", Permission: authz.RequestService},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 30, Section: "damage", Label: i18n.M("menu.damage"), URL: "/damage",
+				Permission: authz.RequestService,
+			}},
 			Routes: append(p.damageRoutes(authz.RequestService),
 				ui.Handle("GET /cars/{vin}/damage", authz.RequestService, blank(p.renderDamageForm)),
 				ui.Handle("POST /cars/{vin}/damage", authz.RequestService, p.reportDamage).WithUploads(maxPhotoUpload),

@@ -1,8 +1,6 @@
 package clients
 
 import (
-	"strconv"
-
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -26,7 +24,7 @@ func (p fleetPages) renderSettings(r *ui.Request, errs form.Errors) error {
 	amounts := form.Spec{
 		Name: "amounts", Submit: i18n.M("fleet.save"),
 		Fields: []form.Field{
-			{Name: "revision", Kind: form.Hidden, Value: strconv.FormatInt(settings.Revision, 10)},
+			form.Revision(settings.Revision),
 			{Name: "limit", Kind: form.Money, Label: i18n.M("fleet.limit", "currency", p.currency(r)),
 				Help: i18n.M("fleet.limit.help"), Value: r.Printer.Money(settings.ApprovalLimit)},
 			{Name: "downtime", Kind: form.Money, Label: i18n.M("fleet.daily_cost", "currency", p.currency(r)),

@@ -53,7 +53,8 @@ func Facts(a *Area) platform.Feature {
 		Data: privacy.Data{
 			Personal: []string{"facts"},
 			Unexported: map[string]string{
-				"function_customers": "it is an index of exported facts", "fact_import_customers": "it is an index of exported facts",
+				"function_customers":    "it is an index of exported facts",
+				"fact_import_customers": "it is an index of exported facts",
 			},
 			Retained: map[string]string{"fact_imports": repeats, "imported_rows": repeats},
 			Export:   facts.Export,
@@ -70,9 +71,10 @@ func Flows(a *Area) platform.Feature {
 		Name:   "customerdata/flows",
 		Assets: flowAssets,
 		Staff: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 120, Section: "flows", Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 120, Section: "flows", Label: i18n.M("flows.title"), URL: "/flows",
+				Permission: authz.UseFunction,
+			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /flows", authz.UseFunction, p.listFlows),
 				ui.Handle("GET /flows/{flow}", authz.UseFunction, ui.Show(flowPage{p})),

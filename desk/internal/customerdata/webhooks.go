@@ -33,7 +33,8 @@ func (p webhooksPage) Render(r *ui.Request, errs form.Errors) error {
 	}
 	view := webhooksView{
 		Allowed: p.Webhooks.AllowedOrigins(), Secret: p.secret,
-		Destinations: ui.NewTable(ui.Pager{}, i18n.M("webhooks.destination"), i18n.M("webhooks.topics"), i18n.M("column.state")),
+		Destinations: ui.NewTable(ui.Pager{},
+			i18n.M("webhooks.destination"), i18n.M("webhooks.topics"), i18n.M("column.state")),
 		Failures: ui.NewTable(r.Pager("after", failures.Next),
 			i18n.M("webhooks.event"), i18n.M("webhooks.destination"), i18n.M("column.state")),
 	}

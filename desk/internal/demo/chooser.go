@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"embed"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -26,7 +25,7 @@ var assets embed.FS
 // chooser returns the site on which a visitor picks a role.
 func (w *world) chooser(address *url.URL) http.Handler {
 	templates, err := ui.ReadTemplates(assets)
-	w.check(errors.Join(err, i18n.Load(assets)))
+	w.check(err)
 	return ui.NewHandler(ui.Config{
 		Origin: address, Templates: templates, Now: time.Now, Log: slog.Default(),
 		Routes: []ui.Route{

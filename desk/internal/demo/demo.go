@@ -18,6 +18,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/app"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -54,6 +55,9 @@ func (w *world) check(err error) bool {
 
 // Run serves the demo until ctx is cancelled.
 func Run(ctx context.Context, cfg Config) error {
+	if err := i18n.Load(assets); err != nil {
+		return err
+	}
 	starting, started := context.WithTimeout(ctx, time.Minute)
 	defer started()
 	log, err := embed.Start(starting, embed.Config{

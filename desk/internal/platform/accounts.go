@@ -24,9 +24,10 @@ func Accounts(a *Area) Feature {
 		Permissions: []authz.Permission{authz.OwnAccount, authz.ManageAccounts, authz.UsePortal},
 		Assets:      accountAssets,
 		Staff: Site{
-			Menu: []ui.MenuItem{
-				{Position: 140, Section: "people", Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 140, Section: "people", Label: i18n.M("menu.people"), URL: "/people",
+				Permission: authz.ManageAccounts,
+			}},
 			Routes: staff.staffRoutes(),
 		},
 		Portal: Site{Routes: portal.ownRoutes()},

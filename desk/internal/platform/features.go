@@ -106,9 +106,10 @@ func Status(a *Area) Feature {
 		Permissions: []authz.Permission{status.ViewStatus},
 		Assets:      statusAssets,
 		Staff: Site{
-			Menu: []ui.MenuItem{
-				{Position: 150, Section: "status", Label: i18n.M("menu.status"), URL: "/status", Permission: status.ViewStatus},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 150, Section: "status", Label: i18n.M("menu.status"), URL: "/status",
+				Permission: status.ViewStatus,
+			}},
 			Routes: []ui.Route{ui.Handle("GET /status", status.ViewStatus, statusPage{a}.show)},
 		},
 		Data: privacy.Data{Impersonal: []string{"settings", "jobs"}},

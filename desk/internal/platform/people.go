@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
@@ -118,7 +117,7 @@ func (p accountPages) renderPerson(r *ui.Request, errs form.Errors) error {
 		current.Limit = r.Printer.Money(*user.Limit)
 	}
 	r.PostForm.Del("revision") // Once a conflict has been reported, saving again overrides the other change.
-	revision := form.Field{Name: "revision", Kind: form.Hidden, Value: strconv.FormatInt(user.Revision, 10)}
+	revision := form.Revision(user.Revision)
 	spec := form.Spec{Name: "access", Fields: append(accessFields(current), revision), Submit: i18n.M("people.save")}
 	page := ui.Page{Template: "person", Title: i18n.Raw(user.Name), Section: "people", URL: r.URL.Path}
 	return r.Render(ui.FormStatus(errs), page, personView{
@@ -134,7 +133,7 @@ func (p accountPages) changePerson(r *ui.Request) (err error) {
 	case "close":
 		err = admin.Close(r.Context(), account)
 	default:
-		err = admin.SetAccess(r.Context(), account, ui.WholeNumber(r.PostFormValue("revision")), ReadAccess(r))
+		err = admin.SetAccess(r.Context(), account, r.Revision(), ReadAccess(r))
 	}
 	if errs, ok := errors.AsType[form.Errors](err); ok {
 		return p.renderPerson(r, errs)

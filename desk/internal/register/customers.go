@@ -122,7 +122,7 @@ func (p customerPages) afterChange(r *ui.Request, err error, target string) erro
 }
 
 func (p customerPages) update(r *ui.Request) error {
-	edited := customers.Customer{ID: r.PathID("customer"), Revision: ui.WholeNumber(r.FormValue("revision")), Contact: postedContact(r)}
+	edited := customers.Customer{ID: r.PathID("customer"), Revision: r.Revision(), Contact: postedContact(r)}
 	return p.afterChange(r, p.Customers.Update(r.Context(), r.Principal, edited), customerPath(edited.ID))
 }
 
@@ -169,7 +169,7 @@ func (p customerPages) register(r *ui.Request, vin string) error {
 	in := customers.CheckIn{
 		VIN: vin, Plate: r.FormValue("plate"), Name: r.FormValue("customer"), Phone: r.FormValue("phone"),
 	}
-	err := p.Customers.Register(r.Context(), r.Principal, in, ui.WholeNumber(r.FormValue("revision")))
+	err := p.Customers.Register(r.Context(), r.Principal, in, r.Revision())
 	return afterEdit(r, err, vehicles.Path(vin), func(errs form.Errors) error {
 		return p.renderRegistration(r, vin, errs)
 	})

@@ -92,9 +92,10 @@ func Vehicles(a *Area, checker bool) platform.Feature {
 		Permissions: []authz.Permission{authz.ViewVehicles, authz.ShareVehicles, authz.ViewPrices},
 		Assets:      vehicleAssets,
 		Staff: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 70, Section: "cars", Label: i18n.M("menu.cars"), URL: "/cars", Permission: authz.ViewVehicles},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 70, Section: "cars", Label: i18n.M("menu.cars"), URL: "/cars",
+				Permission: authz.ViewVehicles,
+			}},
 			Routes: p.routes(),
 		},
 		Portal: platform.Site{Routes: p.sharedRoutes()},
@@ -108,14 +109,15 @@ func Records(a *Area) platform.Feature {
 	return platform.Feature{
 		Name: "register/records",
 		Permissions: []authz.Permission{
-			recording.RecordReadings, recording.RecordTechnical, recording.RecordCommercial, authz.ManageProducts, recording.PlaceHolds,
-			recording.EraseDocuments,
+			recording.RecordReadings, recording.RecordTechnical, recording.RecordCommercial, authz.ManageProducts,
+			recording.PlaceHolds, recording.EraseDocuments,
 		},
 		Assets: recordAssets,
 		Staff: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 30, Section: "record", Label: i18n.M("menu.record"), URL: "/record", Permission: recording.RecordReadings},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 30, Section: "record", Label: i18n.M("menu.record"), URL: "/record",
+				Permission: recording.RecordReadings,
+			}},
 			Routes: recordPages{a}.routes(),
 		},
 		Data: privacy.Data{

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform"
@@ -94,7 +93,7 @@ func (p teamPages) render(r *ui.Request, errs form.Errors) (err error) {
 		view.Access[user.Account] = postedView(r, form.Spec{
 			Name: fmt.Sprintf("access-%d", user.Account), Submit: i18n.M("people.save"),
 			Fields: append(teamAccessFields(r, kind, user.Principal),
-				form.Field{Name: "revision", Kind: form.Hidden, Value: strconv.FormatInt(user.Revision, 10)}),
+				form.Revision(user.Revision)),
 		}, errs)
 	}
 	view.Invite = postedView(r, form.Spec{
@@ -114,14 +113,15 @@ func (p teamPages) change(r *ui.Request) (err error) {
 	var invitation clientaccounts.Invitation
 	switch verb, id, _ := strings.Cut(r.PostFormValue("do"), "-"); verb {
 	case "invite":
-		invitation, err = p.Clients.Invite(ctx, r.Principal, clientID(r), platform.ReadIdentity(r), platform.ReadAccess(r), r.Printer.Language)
+		identity, access := platform.ReadIdentity(r), platform.ReadAccess(r)
+		invitation, err = p.Clients.Invite(ctx, r.Principal, clientID(r), identity, access, r.Printer.Language)
 	case "reset":
 		// This link also replaces the second factor, so it is never sent by mail.
 		if invitation.Name, err = p.PortalAuth.Name(ctx, ui.WholeNumber(id)); err == nil {
 			invitation.Link, err = admin.Reset(ctx, ui.WholeNumber(id))
 		}
 	case "access":
-		err = admin.SetAccess(ctx, ui.WholeNumber(id), ui.WholeNumber(r.PostFormValue("revision")), platform.ReadAccess(r))
+		err = admin.SetAccess(ctx, ui.WholeNumber(id), r.Revision(), platform.ReadAccess(r))
 	case "close":
 		err = admin.Close(ctx, ui.WholeNumber(id))
 	case "revoke":

@@ -44,9 +44,10 @@ func Billing(a *Area) platform.Feature {
 			Routes: p.staffRoutes(),
 		},
 		Portal: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 60, Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 60, Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing",
+				Permission: authz.ViewInvoices,
+			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
 				ui.Handle("GET /billing", authz.ViewInvoices, ui.Show(statementPage{p}))),
 		},
@@ -96,9 +97,10 @@ func Parts(a *Area) platform.Feature {
 			Routes: append(p.sharedRoutes(), p.staffRoutes()...), Endpoints: endpoints,
 		},
 		Portal: platform.Site{
-			Menu: []ui.MenuItem{
-				{Position: 40, Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts},
-			},
+			Menu: []ui.MenuItem{{
+				Position: 40, Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts",
+				Permission: parts.ViewParts,
+			}},
 			Routes: p.sharedRoutes(), Endpoints: endpoints,
 		},
 		Data: privacy.Data{

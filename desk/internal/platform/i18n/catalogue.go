@@ -80,7 +80,7 @@ func Load(sources ...fs.FS) error {
 				return err
 			}
 			data, err := fs.ReadFile(source, file)
-			if err == nil && !loaded[string(data)] {
+			if err == nil && !loaded[string(data)] && !added[string(data)] {
 				added[string(data)], err = true, all.add(data)
 			}
 			if err != nil {

@@ -80,6 +80,9 @@ func WithVIN(handler func(r *Request, vin string) error) Handler {
 // PathID returns a numeric parameter of the path, as WholeNumber does.
 func (r *Request) PathID(name string) int64 { return WholeNumber(r.PathValue(name)) }
 
+// Revision returns the posted value of a form.Revision field, or 0 if there is none.
+func (r *Request) Revision() int64 { return max(0, WholeNumber(r.FormValue("revision"))) }
+
 // WholeNumber parses an ID, a revision or a typed quantity such as "1 200". For invalid text it returns -1, which
 // every service rejects.
 func WholeNumber(text string) int64 {
