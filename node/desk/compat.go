@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/media"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -44,12 +44,12 @@ func (v *Visit) Link() string { return url.PathEscape(v.Plain()) }
 
 // Shown returns the mileage formatted in English, or "" if it is invalid.
 func (v *Visit) Shown() string {
-	reading := record.Lookup("odometer.reading/1").Typed(jcs.Make().With("value", jcs.Text(v.KM)))
-	value, unit := reading.Get("value"), cmp.Or(reading.Get("unit").Str, v.Unit)
-	if value.Kind != jcs.Int || value.Int < 0 || value.Int > record.MaxOdometer {
+	typed, ok := scalar.ParseDistance(v.KM)
+	if !ok || typed.Value > record.MaxOdometer {
 		return ""
 	}
-	return judge.Mileage(unit, judge.Length(unit)*value.Int)
+	unit := cmp.Or(typed.Unit, v.Unit)
+	return judge.Mileage(unit, judge.Length(unit)*typed.Value)
 }
 
 // Signed is a signed record in the desk's first storage format.

@@ -3,6 +3,7 @@ package clients_test
 import (
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/app"
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify/smtptest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/node/client"
@@ -19,6 +21,9 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	if err := i18n.Load(os.DirFS("..")); err != nil {
+		panic(err)
+	}
 	defer desktest.StopChromium()
 	m.Run()
 }

@@ -51,8 +51,6 @@ var exceptions = []exception{
 	{"node/desk", "desk", "preserves the desk's released Go names"},
 	{"node/demo", "desk", "preserves the demo's released Go names"},
 	{"verify/judge/trial", "internal/testsupport/simulate", "measures the verdict on simulated histories"},
-	{"desk/internal/register/recording", "desk/internal/workshop/visits", "parses a typed mileage as a check-in does"},
-	{"desk/internal/trade/orders", "desk/internal/clients/reminders", "proposes the parts that reminders consider worn"},
 }
 
 func within(dir, root string) bool { return dir == root || strings.HasPrefix(dir, root+"/") }

@@ -68,7 +68,7 @@ type visit struct {
 	Right                string // corrected mileage, such as "84,210 km"
 }
 
-type form struct {
+type caseForm struct {
 	Account int64
 	Path    string
 	Values  url.Values

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
@@ -31,8 +32,8 @@ func (c *converter) visit(id string, old visit) error {
 		return err
 	}
 	v.State, v.ReadingID, v.Vehicle = visits.Open, reading.ID, reading.Vehicle
-	v.Odometer, v.Unit, _ = visits.ParseMileage(old.KM, old.Unit)
-	if corrected, _, ok := visits.ParseMileage(old.Right, v.Unit); ok {
+	v.Odometer, v.Unit, _ = form.ParseMileage(old.KM, old.Unit)
+	if corrected, _, ok := form.ParseMileage(old.Right, v.Unit); ok {
 		v.Corrected = &corrected
 	}
 	if old.Work != nil {
@@ -54,7 +55,7 @@ func (c *converter) visit(id string, old visit) error {
 	return visits.Put(c.tx, v)
 }
 
-func (c *converter) form(id string, old form) error {
+func (c *converter) form(id string, old caseForm) error {
 	if original, ok := strings.CutPrefix(old.Path, "/visit/"); ok {
 		// This draft holds input for a colleague's visit. It was posted after the user's session had expired.
 		v := &visits.Visit{

@@ -49,7 +49,7 @@ func TestUnacknowledgedFormIsQueuedWithItsDraftAndAmount(t *testing.T) {
 	storetest.Update(t, storetest.Open(t), func(tx *store.Tx) error {
 		id := drafts.NewID(tx.Now())
 		price := record.NewOpening(record.CommitmentKey{1}, id, "cost", "480.50 EUR")
-		must(t, (&converter{tx: tx}).form(id, form{
+		must(t, (&converter{tx: tx}).form(id, caseForm{
 			Account: 1, Path: "/cars/short/123456/open/claim", Values: url.Values{"say": {"It leaks"}},
 			Notes: [][]byte{pricedRecord(t, id, price)}, Costs: []record.Opening{price},
 		}))

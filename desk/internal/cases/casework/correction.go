@@ -45,7 +45,7 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 
 	claim, field, reason := jcs.Make(), "vehicle", "wrong_vehicle"
 	if !in.has("other") {
-		value, unit, ok := visits.ParseMileage(in.text("km"), target.Effective.Unit)
+		value, unit, ok := form.ParseMileage(in.text("km"), target.Effective.Unit)
 		if !ok || unit != target.Effective.Unit || value == target.Effective.Value {
 			return invalid("km", i18n.M("correction.unchanged"))
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
-	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -82,7 +81,7 @@ func (in input) amount(name, currency string) (scalar.Amount, form.Errors) {
 // mileage parses the corrected value for a reading. The result includes a unit only if the unit differs from
 // readingUnit.
 func (in input) mileage(name, readingUnit string) (jcs.Value, form.Errors) {
-	value, unit, ok := visits.ParseMileage(in.text(name), readingUnit)
+	value, unit, ok := form.ParseMileage(in.text(name), readingUnit)
 	if !ok {
 		return jcs.Value{}, form.Errors{name: i18n.M("case.invalid_mileage")}
 	}

@@ -92,7 +92,7 @@ func (f *findings) addInspection(inspection answers.Inspection) {
 func (f *findings) addRecalls(history *readmodel.History) {
 	for _, campaign := range history.Recalls {
 		state, day := "open", f.now
-		for _, r := range recordsOf(history, "recall.affects/1") {
+		for _, r := range history.RecordsOf("recall.affects/1") {
 			if slices.Contains(r.Subjects, record.CampaignSubject(campaign)) {
 				state, day = verify.Hex(r.Hash), r.EventTime
 			}
@@ -102,17 +102,6 @@ func (f *findings) addRecalls(history *readmodel.History) {
 	}
 }
 
-// recordsOf returns the disclosed records of a type in order of event time.
-func recordsOf(history *readmodel.History, recordType string) (records []*record.Record) {
-	for _, result := range history.Results {
-		if r := result.Record; r != nil && r.Type == recordType {
-			records = append(records, r)
-		}
-	}
-	slices.SortStableFunc(records, func(a, b *record.Record) int { return a.EventTime.Compare(b.EventTime) })
-	return records
-}
-
 func evaluate(history *readmodel.History, now time.Time) *findings {
 	f := &findings{now: now}
 	f.addServices(history)
@@ -120,7 +109,7 @@ func evaluate(history *readmodel.History, now time.Time) *findings {
 		f.addInspection(*inspection)
 	}
 	f.addRecalls(history)
-	if scans := recordsOf(history, "diagnostic.scan/1"); len(scans) > 0 {
+	if scans := history.RecordsOf("diagnostic.scan/1"); len(scans) > 0 {
 		f.addCondition(scans)
 	}
 	return f

@@ -95,7 +95,7 @@ func (w *Watcher) noteReads(ctx context.Context, history *readmodel.History, o *
 // noteRepairs adds the current stage of each repair order at another member's workshop. It skips this desk's own
 // repair orders, because clients are already notified of those directly.
 func (w *Watcher) noteRepairs(ctx context.Context, history *readmodel.History, o *observation) {
-	for _, r := range recordsOf(history, "service.progress/1") {
+	for _, r := range history.RecordsOf("service.progress/1") {
 		if r.Author == w.Log.Name() {
 			continue
 		}

@@ -72,7 +72,7 @@ func readCorrection(values url.Values, history *readmodel.History) (judge.Readin
 		if reading.Hash != values.Get("target") {
 			continue
 		}
-		value, unit, ok := visits.ParseMileage(values.Get("km"), reading.Effective.Unit)
+		value, unit, ok := form.ParseMileage(values.Get("km"), reading.Effective.Unit)
 		if !ok || unit != reading.Effective.Unit || value == reading.Effective.Value {
 			return reading, 0, form.Errors{"km": i18n.M("correction.unchanged")}
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
-	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -124,7 +123,7 @@ func buildReceipt(values url.Values, by authz.Principal, today, defaultUnit stri
 	body := jcs.Make().With("issued", jcs.Text(issued)).With("issuer", jcs.Text(issuer)).
 		With("kind", jcs.Text("receipt")).With("trust", jcs.Text("claimed"))
 	if typed := strings.TrimSpace(values.Get("km")); typed != "" {
-		value, unit, ok := visits.ParseMileage(typed, defaultUnit)
+		value, unit, ok := form.ParseMileage(typed, defaultUnit)
 		if !ok {
 			errs["km"] = i18n.M("portal.invalid_mileage")
 		}

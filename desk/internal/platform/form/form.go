@@ -12,6 +12,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/record"
 )
 
 // Errors maps field names to validation messages. The empty name refers to the whole form.
@@ -147,4 +149,13 @@ func Options[T ~string](values []T, label func(T) i18n.Message) (options []Optio
 func IsText(text string, limit int) bool {
 	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= limit &&
 		!strings.ContainsFunc(text, unicode.IsControl)
+}
+
+// ParseMileage reads a mileage such as "84,210", "84.210" or "52300 miles".
+func ParseMileage(typed, defaultUnit string) (value int64, unit string, ok bool) {
+	d, ok := scalar.ParseDistance(typed)
+	if !ok || d.Value > record.MaxOdometer {
+		return 0, defaultUnit, false
+	}
+	return d.Value, cmp.Or(d.Unit, defaultUnit), true
 }

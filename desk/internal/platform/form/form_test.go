@@ -47,3 +47,19 @@ func TestInlineFieldsFormRowsOfThree(t *testing.T) {
 		t.Errorf("rows = %+v", rows)
 	}
 }
+
+func TestParseMileage(t *testing.T) {
+	for _, typed := range []string{"84210", "84,210", "84.210", "84 210", "84\u202f210", "84'210", "84.210 km"} {
+		if value, unit, ok := ParseMileage(typed, "KMT"); !ok || value != 84210 || unit != "KMT" {
+			t.Errorf("%q is %d %s", typed, value, unit)
+		}
+	}
+	if _, unit, _ := ParseMileage("52300 mi", "KMT"); unit != "SMI" {
+		t.Errorf("a typed unit was read as %s", unit)
+	}
+	for _, typed := range []string{"", "-1", "84.21", "1e5", "99999999999999999999"} {
+		if value, _, ok := ParseMileage(typed, "KMT"); ok {
+			t.Errorf("%q was accepted as %d", typed, value)
+		}
+	}
+}

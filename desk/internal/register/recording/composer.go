@@ -17,7 +17,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
-	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -144,7 +143,7 @@ func (c *composer) mileage(name string, required bool) jcs.Value {
 		Name: name + "_unit", Kind: form.Select, Label: i18n.M("field.unit"), Options: codes("KMT", "SMI"), Required: true,
 	})
 	c.shown[name+"_unit"] = i18n.Message{}
-	value, unit, ok := visits.ParseMileage(typed, unit)
+	value, unit, ok := form.ParseMileage(typed, unit)
 	if !ok {
 		if typed != "" {
 			c.errs[name] = i18n.M("case.invalid_mileage")

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/milepost-log/milepost/desk/internal/clients/reminders"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -12,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/node/client"
 )
 
-// replacements maps the part names returned by reminders.Worn to values of the catalogue's "wear" column.
+// replacements maps readmodel.Wear.Part to values of the catalogue's "wear" column.
 var replacements = map[string]parts.Wear{
 	"front pads": parts.FrontPads, "rear pads": parts.RearPads, "starter": parts.Battery, "traction": parts.TractionBattery,
 }
@@ -20,8 +19,10 @@ var replacements = map[string]parts.Wear{
 // ObserveWear is a readmodel.Observer that updates the proposals for replacing a vehicle's worn parts.
 func ObserveWear(_ context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
 	worn := []parts.Wear{} // a nil slice would be encoded as JSON null
-	for _, topic := range reminders.Worn(history) {
-		worn = append(worn, replacements[topic])
+	for _, wear := range readmodel.WearOf(history.RecordsOf("diagnostic.scan/1")) {
+		if wear.Worn {
+			worn = append(worn, replacements[wear.Part])
+		}
 	}
 	return func(tx *store.Tx) error {
 		return errors.Join(

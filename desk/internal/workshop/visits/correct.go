@@ -38,7 +38,7 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 		if err != nil {
 			return err
 		}
-		value, unit, valid := ParseMileage(typed, v.Unit)
+		value, unit, valid := form.ParseMileage(typed, v.Unit)
 		valid = valid && unit == v.Unit && value != v.Odometer
 		switch {
 		case valid && value == v.CurrentMileage():

@@ -39,15 +39,6 @@ func number(name string, value int64) jcs.Field {
 	return jcs.Field{Name: name, Value: jcs.Number(value)}
 }
 
-// ParseMileage reads a mileage such as "84,210", "84.210" or "52300 miles".
-func ParseMileage(typed, defaultUnit string) (value int64, unit string, ok bool) {
-	d, ok := scalar.ParseDistance(typed)
-	if !ok || d.Value > record.MaxOdometer {
-		return 0, defaultUnit, false
-	}
-	return d.Value, cmp.Or(d.Unit, defaultUnit), true
-}
-
 func readingEntry(vehicle string, value int64, unit string, confirmed []string) submit.Entry {
 	body := jcs.Make(
 		text("precision", "exact"), text("purpose", "service_in"), text("result", "read"), text("source", "visual"),

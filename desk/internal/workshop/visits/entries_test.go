@@ -4,24 +4,9 @@ import (
 	"net/url"
 	"testing"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/record"
 )
-
-func TestParseMileage(t *testing.T) {
-	for _, typed := range []string{"84210", "84,210", "84.210", "84 210", "84\u202f210", "84'210", "84.210 km"} {
-		if value, unit, ok := ParseMileage(typed, "KMT"); !ok || value != 84210 || unit != "KMT" {
-			t.Errorf("%q is %d %s", typed, value, unit)
-		}
-	}
-	if _, unit, _ := ParseMileage("52300 mi", "KMT"); unit != "SMI" {
-		t.Errorf("a typed unit was read as %s", unit)
-	}
-	for _, typed := range []string{"", "-1", "84.21", "1e5", "99999999999999999999"} {
-		if value, _, ok := ParseMileage(typed, "KMT"); ok {
-			t.Errorf("%q was accepted as %d", typed, value)
-		}
-	}
-}
 
 func TestClassifyWork(t *testing.T) {
 	for description, want := range map[string]string{
@@ -50,7 +35,7 @@ func FuzzCheckInForm(f *testing.F) {
 	f.Fuzz(func(t *testing.T, query string) {
 		values, _ := url.ParseQuery(query)
 		edit := ParseEdit(values)
-		if value, _, _ := ParseMileage(edit.Mileage, "KMT"); value < 0 || value > record.MaxOdometer {
+		if value, _, _ := form.ParseMileage(edit.Mileage, "KMT"); value < 0 || value > record.MaxOdometer {
 			t.Errorf("mileage %d is out of range", value)
 		}
 		edit.Currency = "EUR"

@@ -50,8 +50,8 @@ func (in Input) validate(known []string) form.Errors {
 		if !slices.Contains(OdometerWork, in.OdometerWork) {
 			report("odometer", i18n.M("form.required"))
 		}
-		_, unitBefore, _ := ParseMileage(in.Mileage, in.Unit)
-		if _, unitAfter, ok := ParseMileage(in.OdometerAfter, unitBefore); !ok {
+		_, unitBefore, _ := form.ParseMileage(in.Mileage, in.Unit)
+		if _, unitAfter, ok := form.ParseMileage(in.OdometerAfter, unitBefore); !ok {
 			report("km_after", i18n.M("visit.error.mileage"))
 		} else if in.OdometerWork == "unit_changed" && unitAfter == unitBefore {
 			report("km_after", i18n.M("repair.error.unit"))
@@ -107,7 +107,7 @@ func checkNotes(notes string) i18n.Message {
 }
 
 func (in Input) nextServiceKM() (int64, bool) {
-	value, unit, ok := ParseMileage(in.NextMileage, in.Unit)
+	value, unit, ok := form.ParseMileage(in.NextMileage, in.Unit)
 	return scalar.Distance{Value: value, Unit: unit}.In("KMT"), ok
 }
 

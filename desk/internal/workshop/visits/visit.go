@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -113,7 +114,7 @@ func (in Input) HasWork() bool { return len(in.FilledLines()) > 0 }
 
 // Distance formats a typed mileage.
 func (in Input) Distance(typed string) i18n.Message {
-	if value, unit, ok := ParseMileage(typed, in.Unit); ok {
+	if value, unit, ok := form.ParseMileage(typed, in.Unit); ok {
 		return i18n.Distance(value, unit)
 	}
 	return i18n.Raw(typed)
