@@ -16,6 +16,8 @@ func TestTypedFields(t *testing.T) {
 		{"odometer.reading/1", "value", "1'042'010", "1042010"}, {"odometer.reading/1", "value", "42010.0", "42010"}, {"odometer.reading/1", "value", "42010", "42010"},
 		{"odometer.reading/1", "purpose", "Service in", `"service_in"`}, {"odometer.reading/1", "confirmed", "sentinel,late", `["sentinel","late"]`},
 		{"part.order/1", "quantity", "1 000", "1000"},
+		{"vehicle.created/1", "first_registration", "31/01/2026", `"2026-01-31"`},
+		{"vehicle.created/1", "first_registration", "03/04/2026", `"03/04/2026"`},
 		{"service.visit/1", "odometer_work", "No", "false"}, {"service.visit/1", "odometer_work", "true", "true"},
 		{"service.visit/1", "lines", `[{"pay":"Customer","work_type":"Oil"}]`, `[{"pay":"customer","work_type":"oil"}]`},
 		{"service.visit/1", "lines", `[{"pay":"customer","work_type":"Révision (grande)"}]`, `[{"pay":"customer","work_type":"revision_grande"}]`},

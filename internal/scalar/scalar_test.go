@@ -123,6 +123,19 @@ func TestInferOrder(t *testing.T) {
 	}
 }
 
+func TestSpreadsheetCells(t *testing.T) {
+	for text, want := range map[string][2]bool{"WAHR": {true, true}, "non": {false, true}, "maybe": {}, "": {}} {
+		if value, ok := ParseBool(text); [2]bool{value, ok} != want {
+			t.Errorf("ParseBool(%q) = %t, %t", text, value, ok)
+		}
+	}
+	for text, want := range map[string]bool{"1.2E+15": true, "7,7114e+9": true, "1E15": false, "7711": false} {
+		if IsRoundedOff(text) != want {
+			t.Errorf("IsRoundedOff(%q) = %t", text, !want)
+		}
+	}
+}
+
 // Whatever is accepted has a canonical form that reads back unchanged.
 func FuzzParse(f *testing.F) {
 	for text := range amounts {

@@ -105,6 +105,9 @@ func (d *dates) day(s string) (scalar.Date, error) {
 		return scalar.Date{}, fmt.Errorf("%.40q may be %s, and the file has both orders (lines %d and %d): use %s", s,
 			strings.Join(may, " or "), d.line[0], d.line[1], strings.Join(flags, " or "))
 	}
+	if day := m[scalar.DayFirst]; d.typed && strings.Contains(s, ".") && day != (scalar.Date{}) {
+		return day, nil // as in scalar.ParseDay
+	}
 	if d.typed {
 		return scalar.Date{}, fmt.Errorf("%.40q may be %s: write the year first", s, strings.Join(may, " or "))
 	}

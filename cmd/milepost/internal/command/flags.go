@@ -6,6 +6,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/record/importer"
 )
 
 // Flags that commands of several groups accept.
@@ -46,9 +47,12 @@ func AsOf(c *cli.Context) (time.Time, error) {
 	if !c.IsSet("at") {
 		return Now(), nil
 	}
-	t, err := time.Parse(time.RFC3339, c.String("at"))
-	if err != nil {
-		return t, fault.New("usage", "--at", "not a time such as 2026-05-04T10:12:00Z")
+	if t, err := time.Parse(time.RFC3339, c.String("at")); err == nil {
+		return t, nil
 	}
-	return t, nil
+	text, _, err := importer.When(c.String("at"), time.UTC) // a day begins at midnight UTC
+	if err != nil {
+		return time.Time{}, fault.New("usage", "--at", "not a time such as 2026-05-04T10:12:00Z, or an unambiguous date")
+	}
+	return time.Parse(time.RFC3339, text)
 }

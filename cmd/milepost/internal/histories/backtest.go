@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/forecast/backtest"
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // BacktestCommand returns `milepost backtest`.
@@ -78,7 +79,7 @@ func readDataset[T any](c *cli.Context, index int, parse func(io.Reader) (T, err
 }
 
 func backtestRepairs(c *cli.Context) error {
-	from, err := time.Parse(time.DateOnly, c.String("from"))
+	from, err := time.Parse(time.DateOnly, scalar.NormaliseDay(c.String("from")))
 	if err != nil {
 		return fault.New("usage", "--from", "expected a day such as 2016-01-01")
 	}

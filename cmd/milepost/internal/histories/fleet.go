@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -62,7 +63,7 @@ func runFleet(c *cli.Context) error {
 		}
 	}
 	exporting := c.String("csv") != "" || c.String("xlsx") != ""
-	options := fleet.Options{From: c.String("from"), To: c.String("to"),
+	options := fleet.Options{From: scalar.NormaliseDay(c.String("from")), To: scalar.NormaliseDay(c.String("to")),
 		AsOf: command.Now().UTC().Format(time.DateOnly), Ahead: c.Int("ahead"), Lines: exporting}
 	if options.Members = c.Bool("members"); options.Members && c.Bool("counts") {
 		return fault.New("usage", "--members", "this flag cannot be combined with --counts, which names no member")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
@@ -111,12 +112,9 @@ func leaseKM(c *cli.Context) (int64, error) {
 	if text == "" {
 		return 0, nil
 	}
-	digits := strings.TrimRight(text, "kmi ")
-	unit, err := render.ParseUnit(strings.TrimSpace(strings.TrimPrefix(text, digits)))
-	n, nerr := strconv.ParseInt(digits, 10, 64)
-	if err != nil || nerr != nil || unit == render.AsEntered || n < 1 || n > record.MaxOdometer {
+	d, ok := scalar.ParseDistance(text)
+	if !ok || d.Unit == "" || d.Value < 1 || d.Value > record.MaxOdometer {
 		return 0, fault.New("usage", "--lease", fmt.Sprintf("%q is not a distance such as 45000km or 28000mi", text))
 	}
-	n, _ = render.Kilometres.In(n, string(unit))
-	return n, nil
+	return d.In("KMT"), nil
 }

@@ -84,9 +84,9 @@ func TestBadFileNamesTheRowAndChangesNothing(t *testing.T) {
 		"2,2027-01-04,,,99,,,,":           "Row 3, column customer: This customer number is unknown",
 		"2,2027-01-04,Marc,,,,VF1,,":      "Row 3, column vin",
 		"2,2027-01-04,Marc,,,,,4.5,":      "Row 3, column mileage",
-		"2,2027-01-04,Marc,,,,,300 mi,":   "Row 3, column mileage",
+		"2,2027-01-04,Marc,,,,,300 ft,":   "Row 3, column mileage",
 		"2,2027-01-04,Marc,,,,,,1.250":    "Row 3, column amount",
-		"2,2027-01-04,Marc,,,,,,,surplus": "row 3: the row has 10 fields",
+		"2,2027-01-04,Marc,,,,,,,surplus": "Row 3 does not match",
 	} {
 		if _, err := f.TryImport(afterSales, "service", valid+row); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", row, err, want)

@@ -126,13 +126,6 @@ func parsePerson(values map[string]string, errs form.Errors) (p identity.Person)
 	return p
 }
 
-// truthValues includes the words with which spreadsheets in the desk's languages save a Boolean cell.
-var truthValues = map[string]bool{
-	"yes": true, "true": true, "1": true, "oui": true, "vrai": true, "ja": true, "wahr": true, "sì": true, "si": true,
-	"vero": true, "no": false, "false": false, "0": false, "non": false, "faux": false, "nein": false, "falsch": false,
-	"falso": false,
-}
-
 func parseDecision(values map[string]string, c conventions, errs form.Errors) consent.Decision {
 	d := consent.Decision{Purpose: consent.Purpose(strings.ToLower(values["purpose"])), Wording: values["wording"]}
 	if !slices.Contains(consent.Purposes, d.Purpose) {
@@ -146,7 +139,7 @@ func parseDecision(values map[string]string, c conventions, errs form.Errors) co
 		errs["channels"] = i18n.M("parts.error.choice", "choices", consent.Channels)
 	}
 	var known bool
-	if d.Granted, known = truthValues[strings.ToLower(values["granted"])]; !known {
+	if d.Granted, known = scalar.ParseBool(values["granted"]); !known {
 		errs["granted"] = i18n.M("parts.error.choice", "choices", "yes, no")
 	}
 	if d.Granted { // exports often retain the expiry of a withdrawn consent

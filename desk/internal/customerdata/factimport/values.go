@@ -2,7 +2,6 @@ package factimport
 
 import (
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -21,9 +20,6 @@ const (
 	maxID   = 120
 	maxText = 2000
 )
-
-// roundedOff matches a long number that a spreadsheet has damaged.
-var roundedOff = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
 
 // conventions determine the meaning of values that depend on a locale.
 type conventions struct {
@@ -50,7 +46,7 @@ func checkID(text string) i18n.Message {
 		return i18n.M("form.required")
 	case utf8.RuneCountInString(text) > maxID:
 		return i18n.M("parts.error.text", "limit", maxID)
-	case roundedOff.MatchString(text):
+	case scalar.IsRoundedOff(text):
 		return i18n.M("parts.error.rounded")
 	}
 	return i18n.Message{}

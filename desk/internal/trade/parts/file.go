@@ -73,16 +73,14 @@ func parseCatalogue(data []byte, currency string) (entries []entry, err error) {
 var (
 	unitCode     = regexp.MustCompile(`^([A-Z0-9]{2,3})?$`)
 	yearRange    = regexp.MustCompile(`^([12]\d{3})? *([-–]?) *([12]\d{3})?$`)
-	roundedOff   = regexp.MustCompile(`^\d[.,]\d+[eE]\+\d+$`) // a long number that a spreadsheet has damaged
-	threePlaces  = regexp.MustCompile(`^\d+[.,]\d{3}$`)       // 1.250 may be either 1.25 or 1250
-	truthValues  = map[string]bool{"": false, "no": false, "false": false, "0": false, "yes": true, "true": true, "1": true}
+	threePlaces  = regexp.MustCompile(`^\d+[.,]\d{3}$`) // 1.250 may be either 1.25 or 1250
 	wearingParts = []string{string(FrontPads), string(RearPads), string(Battery), string(TractionBattery)}
 )
 
 func parsePart(row table.Record, currency string) (Part, error) {
 	price, priceOK := scalar.ParseAmount(row.Get("price"), currency)
 	fits, fitsOK := parseFitments(row.Get("fits"))
-	oversized, oversizedOK := truthValues[strings.ToLower(row.Get("oversized"))]
+	oversized, oversizedOK := scalar.ParseBool(cmp.Or(row.Get("oversized"), "no"))
 	lead, leadOK := scalar.ParseDecimal(cmp.Or(row.Get("lead_days"), defaultLeadDays), 0)
 	p := Part{
 		Number: row.Get("number"), Name: row.Get("name"), Price: price.Hundredths, Fits: fits,
@@ -93,7 +91,7 @@ func parsePart(row table.Record, currency string) (Part, error) {
 	switch {
 	case Key(p.Number) == "" || !form.IsText(p.Number, maxCode):
 		return p, invalid("number", i18n.M("parts.error.text", "limit", maxCode))
-	case roundedOff.MatchString(p.Number):
+	case scalar.IsRoundedOff(p.Number):
 		return p, invalid("number", i18n.M("parts.error.rounded"))
 	case p.Name == "" || !form.IsText(p.Name, maxName):
 		return p, invalid("name", i18n.M("parts.error.text", "limit", maxName))
