@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-// Layout describes an uploaded table with fixed column names. Names are given in lower case. In a file they may have
-// any case and order, and spaces for underscores.
+// Layout describes an uploaded table with fixed column names. In a file the columns may have any order, and their
+// names may differ in case, spaces, hyphens and underscores.
 type Layout struct {
 	Required, Optional []string
 	MaxRows            int
@@ -107,12 +107,16 @@ func (l Layout) Read(in io.Reader, visit func(Record) error) error {
 // match maps column names to their positions in the header.
 func (l Layout) match(header []string) (map[string]int, error) {
 	known, columns := l.Columns(), map[string]int{}
+	names := map[string]string{}
+	for _, name := range known {
+		names[fold(name)] = name
+	}
 	for i, cell := range header {
-		name := strings.ReplaceAll(strings.ToLower(cell), " ", "_")
+		name := names[fold(cell)]
 		switch _, repeated := columns[name]; {
 		case repeated:
 			return nil, fmt.Errorf("the column %.40q is repeated", cell)
-		case slices.Contains(known, name):
+		case name != "":
 			columns[name] = i
 		case !l.IgnoreOthers:
 			return nil, fmt.Errorf("the column %.40q is unknown; expected %s", cell, QuoteNames(known))
@@ -125,3 +129,7 @@ func (l Layout) match(header []string) (map[string]int, error) {
 	}
 	return columns, nil
 }
+
+var separators = strings.NewReplacer(" ", "", "-", "", "_", "")
+
+func fold(name string) string { return separators.Replace(strings.ToLower(name)) }

@@ -20,7 +20,7 @@ func readStock(l Layout, file string) (rows string, err error) {
 }
 
 func TestLayoutFindsColumnsByName(t *testing.T) {
-	got, err := readStock(stockLayout, "Stock list\n\nCount;Part No\n3;A\n\n4;B\n")
+	got, err := readStock(stockLayout, "Stock list\n\nCount;PartNo\n3;A\n\n4;B\n")
 	if want := "4:A/3/ 6:B/4/ "; err != nil || got != want {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}

@@ -13,7 +13,7 @@ import (
 const priceHeader = "make;model;year;price;mileage\n"
 
 func TestPricesFindsColumnsByName(t *testing.T) {
-	file := "Price;colour;Model;Make;Year;Mileage;engineSize\n9500,50;red;C4;Citroën;2020;1000;1,2\n"
+	file := "Price;colour;Model;Make;Year;Mileage;Engine Size\n9500,50;red;C4;Citroën;2020;1000;1,2\n"
 	want := forecast.Listing{
 		Model: "citroen/c4", Price: 9500.5, Specification: forecast.Specification{Year: 2020, KM: 1609.344, Litres: 1.2},
 	}
