@@ -34,7 +34,6 @@ type visitFormView struct {
 	Facts         []form.Fact    // see checkInFacts
 	Payers        []string
 	PartOrigins   []string
-	OdometerKinds []string
 	SuggestedWork []i18n.Message
 	ShowPrices    bool
 	EditContact   bool
@@ -75,9 +74,9 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 	view := visitFormView{
 		Review: review, Heading: i18n.M("visit.title"), Editor: cmp.Or(r.PostForm.Get("editor"), p.Visits.NewEditor()),
 		Payers: visits.Payers, SuggestedWork: visits.SuggestedWork(),
-		PartOrigins: visits.PartOrigins, OdometerKinds: visits.OdometerWork,
-		Facts:      checkInFacts(review, r.Printer.Language),
-		ShowPrices: r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
+		PartOrigins: visits.PartOrigins,
+		Facts:       checkInFacts(review, r.Printer.Language),
+		ShowPrices:  r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
 	}
 	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -24,14 +25,18 @@ func ParseEdit(values url.Values) Edit {
 	edit.Input = Input{
 		VIN: field("vin"), Mileage: field("km"), Unit: field("unit"), Order: field("order"),
 		Contact: Contact{Plate: field("plate"), Name: field("customer"), Phone: field("phone")},
-		Details: Details{
-			Notes: multiLine(values.Get("notes")), Rate: field("rate"), VAT: field("vat"),
-			OdometerWork: field("odometer"), OdometerAfter: field("km_after"),
-			Day: scalar.NormaliseDay(field("expected")), NextDay: scalar.NormaliseDay(field("next_day")),
-			NextMileage: field("next_km"),
-		},
 	}
 	edit.Intent = Intent(field("do"))
+	for _, detail := range edit.Details.fields("") {
+		switch detail.Kind {
+		case form.TextArea:
+			*detail.value = multiLine(values.Get(detail.Name))
+		case form.Date:
+			*detail.value = scalar.NormaliseDay(field(detail.Name))
+		default:
+			*detail.value = field(detail.Name)
+		}
+	}
 	edit.basicForm = !values.Has("notes") && !values.Has("op") && edit.Details == Details{}
 	for _, operation := range values["op"] {
 		if operation = singleLine(operation); operation != "" {

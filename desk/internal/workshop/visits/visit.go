@@ -48,19 +48,6 @@ type Input struct {
 	Currency   string   `json:"currency,omitempty"`   // default currency for prices; set by the service
 }
 
-// Details holds the optional fields of a repair order, as typed.
-type Details struct {
-	Day   string `json:"day,omitempty"`   // initial value of Progress.Expected
-	Notes string `json:"notes,omitempty"` // internal notes, never sent to the log
-	Rate  string `json:"rate,omitempty"`  // hourly labour rate; empty once the work is signed
-	VAT   string `json:"vat,omitempty"`   // VAT rate in per cent
-
-	OdometerWork  string `json:"odometer_work,omitempty"`  // one of OdometerWork
-	OdometerAfter string `json:"odometer_after,omitempty"` // the reading after the odometer work
-	NextDay       string `json:"next_day,omitempty"`       // when the next service is due
-	NextMileage   string `json:"next_mileage,omitempty"`
-}
-
 // Contact is the personal data on the check-in form. It never reaches the log.
 type Contact struct {
 	Plate string `json:"plate,omitempty"`
