@@ -6,7 +6,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 const partsCatalogue = `number,name,price,fits,superseded_by,oversized,wear
@@ -27,8 +26,8 @@ func sellParts(w *world) {
 	dealer := w.addCompany(maker, "Atelier Exemple", "5 cours Exemple")
 	w.check(errors.Join(err,
 		d.Parts.SetDiscount(w.ctx, seller.Principal, dealer, "", 15_00),
-		d.Orders.SaveWarehouse(w.ctx, seller.Principal, stock.Warehouse{Name: "Central", Days: 1}),
-		d.Orders.Book(w.ctx, seller.Principal, "demo", orders.Booking{Kind: stock.Received, Items: []orders.BookedItem{
+		d.Orders.SaveWarehouse(w.ctx, seller.Principal, parts.Warehouse{Name: "Central", Days: 1}),
+		d.Orders.Book(w.ctx, seller.Principal, "demo", orders.Booking{Kind: parts.Received, Items: []orders.BookedItem{
 			{Warehouse: "Central", Number: "41 060 21R", Quantity: 12},
 			{Warehouse: "Central", Number: "15 208 95R", Quantity: 80},
 			{Warehouse: "Central", Number: "21 010 44R", Quantity: 1},

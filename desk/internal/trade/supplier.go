@@ -11,7 +11,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/internal/table"
 )
 
@@ -23,11 +22,11 @@ func tableField(layout table.Layout) form.Field {
 }
 
 func bookingKind() form.Field {
-	return choice("kind", options("movement.", stock.Received, stock.Counted))
+	return choice("kind", options("movement.", parts.Received, parts.Counted))
 }
 
 func (p shopPages) book(r *ui.Request, in input, items ...orders.BookedItem) error {
-	booking := orders.Booking{Kind: stock.Kind(in.text("kind")), Items: items}
+	booking := orders.Booking{Kind: parts.MovementKind(in.text("kind")), Items: items}
 	return proceed(r, r.URL.EscapedPath()+"?booked", p.Orders.Book(r.Context(), r.Principal, in.key(), booking))
 }
 
@@ -82,7 +81,7 @@ func (p shopPages) warehouses(r *ui.Request, v *view) error {
 
 func (p shopPages) postWarehouses(r *ui.Request, in input) error {
 	if in.text("do") == "warehouse" {
-		w := stock.Warehouse{Name: in.text("name"), Days: in.number("days")}
+		w := parts.Warehouse{Name: in.text("name"), Days: in.number("days")}
 		return proceed(r, r.URL.Path, p.Orders.SaveWarehouse(r.Context(), r.Principal, w))
 	}
 	items, err := orders.ParseStock(in.file())

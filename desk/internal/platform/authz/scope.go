@@ -24,10 +24,6 @@ func (s Scope) Allows(vehicle string) bool {
 	return s.all || assigned
 }
 
-// AssignedAt returns the time at which a vehicle was added to a limited scope. If the vehicle is sold after that
-// time, the customer loses access to it.
-func (s Scope) AssignedAt(vehicle string) time.Time { return s.vehicles[vehicle] }
-
 // Vehicles lists the IDs in a limited scope, in order.
 func (s Scope) Vehicles() []string { return slices.Sorted(maps.Keys(s.vehicles)) }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/desk/internal/register/nhtsa"
 )
 
 // Import reads an NHTSA flat file and stores the recalls for a comma-separated list of makes. It replaces earlier
@@ -22,7 +21,7 @@ func (s *Service) Import(ctx context.Context, by authz.Principal, makes string, 
 		return authz.ErrForbidden
 	}
 	const maxMakes = 32
-	notices, err := nhtsa.Read(file, strings.SplitN(makes, ",", maxMakes))
+	notices, err := readNHTSA(file, strings.SplitN(makes, ",", maxMakes))
 	if err != nil {
 		return form.Errors{"file": i18n.M("import.unreadable", "reason", err.Error(), "code", fault.Code(err))}
 	}
@@ -41,12 +40,12 @@ func (s *Service) Import(ctx context.Context, by authz.Principal, makes string, 
 }
 
 // Notice returns an imported notice, or store.ErrNotFound.
-func (s *Service) Notice(ctx context.Context, by authz.Principal, number string) (nhtsa.Recall, error) {
+func (s *Service) Notice(ctx context.Context, by authz.Principal, number string) (Recall, error) {
 	if err := by.Require(authz.ManageProducts); err != nil {
-		return nhtsa.Recall{}, err
+		return Recall{}, err
 	}
-	return store.Read(ctx, s.db, func(tx *store.Tx) (nhtsa.Recall, error) {
-		return store.One(tx, scanJSON[nhtsa.Recall], `SELECT notice FROM recall_notices WHERE number = ?`, number)
+	return store.Read(ctx, s.db, func(tx *store.Tx) (Recall, error) {
+		return store.One(tx, scanJSON[Recall], `SELECT notice FROM recall_notices WHERE number = ?`, number)
 	})
 }
 
@@ -59,7 +58,7 @@ const matching = `json_each(n.notice, '$.models') m CROSS JOIN vehicles v
 
 // PendingNotice is an imported notice that has not been published.
 type PendingNotice struct {
-	nhtsa.Recall
+	Recall
 	HasCandidates bool
 }
 
@@ -84,7 +83,7 @@ func (s *Service) Pending(ctx context.Context, by authz.Principal, after string)
 // Candidate is a vehicle whose make, model and year match a notice.
 type Candidate struct {
 	VIN   string
-	Model nhtsa.Model
+	Model Model
 }
 
 // Label describes the candidate.

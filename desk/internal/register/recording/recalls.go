@@ -11,7 +11,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
-	"github.com/milepost-log/milepost/desk/internal/register/nhtsa"
 	"github.com/milepost-log/milepost/desk/internal/register/recalls"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -101,7 +100,7 @@ func publishRecall(c *composer) {
 
 // proposeNotice prefills the form from an NHTSA notice. If a text has to be shortened to fit in a record, the form
 // also shows the original text.
-func proposeNotice(c *composer, notice nhtsa.Recall) {
+func proposeNotice(c *composer, notice recalls.Recall) {
 	c.initial["authority"], c.initial["safety"] = "NHTSA", "yes"
 	if notice.Affected > 0 {
 		c.initial["affected"] = strconv.FormatInt(notice.Affected, 10)
@@ -111,11 +110,11 @@ func proposeNotice(c *composer, notice nhtsa.Recall) {
 		name, full string
 		shorten    func(string, int) string
 	}{
-		{"component", strings.Join(notice.Components, "; "), nhtsa.FirstSentences},
+		{"component", strings.Join(notice.Components, "; "), recalls.FirstSentences},
 		// Retain the end of the text, because its first sentences only list the models.
-		{"defect", notice.Defect, nhtsa.LastSentences},
-		{"consequence", notice.Warning(), nhtsa.FirstSentences},
-		{"remedy", notice.Remedy, nhtsa.FirstSentences},
+		{"defect", notice.Defect, recalls.LastSentences},
+		{"consequence", notice.Warning(), recalls.FirstSentences},
+		{"remedy", notice.Remedy, recalls.FirstSentences},
 	} {
 		c.initial[text.name] = text.shorten(text.full, fieldOf(c.schema(), text.name).Kind.(record.Text).Max)
 		if c.initial[text.name] != text.full {

@@ -13,7 +13,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
 
@@ -169,7 +168,7 @@ func (op operation) ship(o *Order, c Change) error {
 		shipment.Lines = append(shipment.Lines, ShippedLine{
 			Line: i, Quantity: quantity, Outstanding: l.Outstanding(), Warehouse: l.Reservations[0].Warehouse,
 		})
-		if err := op.consume(o, l, stock.Shipped, quantity); err != nil {
+		if err := op.consume(o, l, parts.Shipped, quantity); err != nil {
 			return err
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing/billingtest"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -87,8 +86,8 @@ func (f fixture) populate() fixture {
 	f.must(errors.Join(
 		f.catalogue.SetDiscount(f.ctx, supplier, 1, "Brakes", 10_00),
 		f.catalogue.SetDiscount(f.ctx, supplier, 2, "", 25_00),
-		f.SaveWarehouse(f.ctx, supplier, stock.Warehouse{Name: "Local"}),
-		f.SaveWarehouse(f.ctx, supplier, stock.Warehouse{Name: "Central", Days: 2}),
+		f.SaveWarehouse(f.ctx, supplier, parts.Warehouse{Name: "Local"}),
+		f.SaveWarehouse(f.ctx, supplier, parts.Warehouse{Name: "Central", Days: 2}),
 		f.SetTariff(f.ctx, supplier, Tariff{Method: Courier, Fee: 8_00, Days: 1}),
 	))
 	return f
@@ -128,7 +127,7 @@ func (f fixture) publish(file string) {
 }
 
 func delivery(warehouse, number string, quantity int64) Booking {
-	return Booking{stock.Received, []BookedItem{{Warehouse: warehouse, Number: number, Quantity: quantity}}}
+	return Booking{parts.Received, []BookedItem{{Warehouse: warehouse, Number: number, Quantity: quantity}}}
 }
 
 func (f fixture) receive(warehouse, number string, quantity int64) {

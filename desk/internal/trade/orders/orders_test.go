@@ -16,7 +16,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl/ubltest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -98,7 +97,7 @@ func TestRefusedAndTestOrdersChangeNothing(t *testing.T) {
 	} {
 		items, err := ParseStock([]byte("warehouse,number,quantity\nLocal,oil1,5\n" + row))
 		f.must(err)
-		f.refused(f.Book(f.ctx, supplier, "count", Booking{stock.Counted, items}), "Row 3, column "+want)
+		f.refused(f.Book(f.ctx, supplier, "count", Booking{parts.Counted, items}), "Row 3, column "+want)
 	}
 	f.equal(fmt.Sprint(before), f.rows())
 	f.equal("P-2", f.order(buyer, draftOf("pad1", 2)).Number())

@@ -17,7 +17,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 const (
@@ -311,8 +310,8 @@ func (op operation) credit(r *Request) error {
 	if r.Reason == defective {
 		return nil
 	}
-	err = stock.Move(op.tx, stock.Movement{
-		Part: l.Part, Warehouse: stock.Warehouse{ID: shipped.Warehouse}, Kind: stock.Returned, OnHand: r.Quantity, Order: o.ID,
+	err = parts.Move(op.tx, parts.Movement{
+		Part: l.Part, Warehouse: parts.Warehouse{ID: shipped.Warehouse}, Kind: parts.Returned, OnHand: r.Quantity, Order: o.ID,
 	})
 	if err != nil {
 		return err

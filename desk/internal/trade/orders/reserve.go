@@ -11,17 +11,16 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 // reserve sets available stock aside for a line. It uses the preferred warehouse first, and then the other
 // warehouses in order of delivery time.
 func (op operation) reserve(o *Order, l *Line) error {
-	levels, err := stock.Levels(op.tx, l.Part)
+	levels, err := parts.Levels(op.tx, l.Part)
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(levels, func(l stock.Level) bool { return strings.EqualFold(l.Name, o.Warehouse) }); i > 0 {
+	if i := slices.IndexFunc(levels, func(l parts.Level) bool { return strings.EqualFold(l.Name, o.Warehouse) }); i > 0 {
 		levels = slices.Concat(levels[i:i+1], levels[:i], levels[i+1:])
 	}
 	for _, level := range levels {
@@ -31,8 +30,8 @@ func (op operation) reserve(o *Order, l *Line) error {
 		}
 		l.Reservations = append(l.Reservations,
 			Reservation{Warehouse: level.ID, Name: level.Name, Days: level.Days, Quantity: quantity})
-		err := stock.Move(op.tx, stock.Movement{
-			Part: l.Part, Warehouse: level.Warehouse, Kind: stock.Reserved, Reserved: quantity, Order: o.ID,
+		err := parts.Move(op.tx, parts.Movement{
+			Part: l.Part, Warehouse: level.Warehouse, Kind: parts.Reserved, Reserved: quantity, Order: o.ID,
 		})
 		if err != nil {
 			return err
@@ -42,17 +41,17 @@ func (op operation) reserve(o *Order, l *Line) error {
 }
 
 // consume ships or releases some of a line's reserved quantity.
-func (op operation) consume(o *Order, l *Line, kind stock.Kind, quantity int64) error {
+func (op operation) consume(o *Order, l *Line, kind parts.MovementKind, quantity int64) error {
 	for quantity > 0 {
 		r := &l.Reservations[0]
 		share := min(r.Quantity, quantity)
-		movement := stock.Movement{
-			Part: l.Part, Warehouse: stock.Warehouse{ID: r.Warehouse}, Kind: kind, Reserved: -share, Order: o.ID,
+		movement := parts.Movement{
+			Part: l.Part, Warehouse: parts.Warehouse{ID: r.Warehouse}, Kind: kind, Reserved: -share, Order: o.ID,
 		}
-		if kind == stock.Shipped {
+		if kind == parts.Shipped {
 			movement.OnHand = -share
 		}
-		if err := stock.Move(op.tx, movement); err != nil {
+		if err := parts.Move(op.tx, movement); err != nil {
 			return err
 		}
 		quantity -= share
@@ -67,7 +66,7 @@ func (op operation) consume(o *Order, l *Line, kind stock.Kind, quantity int64) 
 func (op operation) release(o *Order) error {
 	for i := range o.Lines {
 		l := &o.Lines[i]
-		if err := op.consume(o, l, stock.Released, l.Reserved()); err != nil {
+		if err := op.consume(o, l, parts.Released, l.Reserved()); err != nil {
 			return err
 		}
 		l.Cancelled = l.Quantity - l.Shipped

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 const largeCatalogue = 500_000
@@ -47,7 +46,7 @@ func BenchmarkLargeCatalogue(b *testing.B) {
 			benchmarkImport(b, f, largeFile(markup))
 		}
 	})
-	booking := Booking{Kind: stock.Received}
+	booking := Booking{Kind: parts.Received}
 	for n := range StockLayout.MaxRows {
 		booking.Items = append(booking.Items, BookedItem{Warehouse: "Local", Number: largeNumber(n * 49), Quantity: 3})
 	}

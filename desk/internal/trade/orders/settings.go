@@ -12,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -54,7 +53,7 @@ func tariffOf(tx *store.Tx, method Method) (Tariff, error) {
 type Settings struct {
 	Currency   string // empty until a catalogue is imported
 	Tariffs    []Tariff
-	Warehouses []stock.Warehouse
+	Warehouses []parts.Warehouse
 	Limits     map[authz.Role]int64 // order limit for each role; larger orders need approval
 }
 
@@ -69,7 +68,7 @@ func (s *Service) Settings(ctx context.Context, by authz.Principal) (Settings, e
 		if settings.Tariffs, err = store.All(tx, scanTariff, selectTariff+`ORDER BY rowid`); err != nil {
 			return settings, err
 		}
-		if settings.Warehouses, err = stock.Warehouses(tx); err != nil {
+		if settings.Warehouses, err = parts.Warehouses(tx); err != nil {
 			return settings, err
 		}
 		settings.Limits, err = limitsOf(tx, by.Client)

@@ -12,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/internal/table"
 )
@@ -21,17 +20,17 @@ const maxBooked = 1_000_000 // maximum quantity of one item in a booking
 
 // SaveWarehouse adds a warehouse. If a warehouse with that name exists, it updates that warehouse's delivery time
 // instead.
-func (s *Service) SaveWarehouse(ctx context.Context, by authz.Principal, w stock.Warehouse) error {
+func (s *Service) SaveWarehouse(ctx context.Context, by authz.Principal, w parts.Warehouse) error {
 	return s.update(ctx, by, parts.SupplyParts, func(op operation) error {
 		if err := cmp.Or(requireText("name", w.Name, maxLine), checkRange("days", w.Days, 0, parts.MaxDays)); err != nil {
 			return err
 		}
-		return errors.Join(stock.SaveWarehouse(op.tx, w), op.auditTerms("warehouses"))
+		return errors.Join(parts.SaveWarehouse(op.tx, w), op.auditTerms("warehouses"))
 	})
 }
 
-func (op operation) findWarehouse(name string) (stock.Warehouse, error) {
-	w, err := stock.FindWarehouse(op.tx, name)
+func (op operation) findWarehouse(name string) (parts.Warehouse, error) {
+	w, err := parts.FindWarehouse(op.tx, name)
 	if errors.Is(err, store.ErrNotFound) {
 		err = form.Errors{"warehouse": i18n.M("parts.error.warehouse")}
 	}
@@ -40,8 +39,8 @@ func (op operation) findWarehouse(name string) (stock.Warehouse, error) {
 
 // Booking is a delivery from a supplier, or the result of a stocktake.
 type Booking struct {
-	Kind  stock.Kind   `json:"kind" doc:"received adds the quantities; counted sets them"`
-	Items []BookedItem `json:"items"`
+	Kind  parts.MovementKind `json:"kind" doc:"received adds the quantities; counted sets them"`
+	Items []BookedItem       `json:"items"`
 }
 
 // BookedItem is a quantity of a part in a warehouse.
@@ -82,7 +81,7 @@ func (op operation) book(b Booking) error {
 	if len(b.Items) == 0 || len(b.Items) > StockLayout.MaxRows {
 		return form.Errors{"items": i18n.M("form.table.rows", "limit", StockLayout.MaxRows)}
 	}
-	if err := checkChoice("kind", b.Kind, []stock.Kind{stock.Received, stock.Counted}); err != nil {
+	if err := checkChoice("kind", b.Kind, []parts.MovementKind{parts.Received, parts.Counted}); err != nil {
 		return err
 	}
 	counted := map[[2]string]bool{}
@@ -91,7 +90,7 @@ func (op operation) book(b Booking) error {
 		if counted[place] {
 			return item.locate(i, form.Errors{"number": i18n.M("parts.error.counted_twice")})
 		}
-		counted[place] = b.Kind == stock.Counted
+		counted[place] = b.Kind == parts.Counted
 		if err := op.bookItem(b.Kind, item); err != nil {
 			return item.locate(i, err)
 		}
@@ -111,7 +110,7 @@ func (item BookedItem) locate(index int, err error) error {
 	return err
 }
 
-func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
+func (op operation) bookItem(kind parts.MovementKind, item BookedItem) error {
 	warehouse, err := op.findWarehouse(item.Warehouse)
 	if err := cmp.Or(err, checkRange("quantity", item.Quantity, 0, maxBooked)); err != nil {
 		return err
@@ -120,13 +119,13 @@ func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
 	if err != nil {
 		return describeUnknown(err, "number", item.Number)
 	}
-	levels, err := stock.Levels(op.tx, part)
+	levels, err := parts.Levels(op.tx, part)
 	if err != nil {
 		return err
 	}
-	movement := stock.Movement{Part: part, Warehouse: warehouse, Kind: kind, OnHand: item.Quantity}
+	movement := parts.Movement{Part: part, Warehouse: warehouse, Kind: kind, OnHand: item.Quantity}
 	for _, level := range levels {
-		if kind != stock.Counted || level.ID != warehouse.ID {
+		if kind != parts.Counted || level.ID != warehouse.ID {
 			continue
 		}
 		if item.Quantity < level.Reserved {
@@ -134,7 +133,7 @@ func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
 		}
 		movement.OnHand -= level.OnHand
 	}
-	if err := stock.Move(op.tx, movement); err != nil {
+	if err := parts.Move(op.tx, movement); err != nil {
 		return err
 	}
 	return op.fillBackOrders(part)
@@ -143,8 +142,8 @@ func (op operation) bookItem(kind stock.Kind, item BookedItem) error {
 // Movements returns a page of a part's stock movements, newest first.
 func (s *Service) Movements(
 	ctx context.Context, by authz.Principal, part int64, after string,
-) (store.Page[stock.Movement], error) {
-	return parts.Read(ctx, s.DB, by, parts.SupplyParts, func(tx *store.Tx) (store.Page[stock.Movement], error) {
-		return stock.Movements(tx, part, after)
+) (store.Page[parts.Movement], error) {
+	return parts.Read(ctx, s.DB, by, parts.SupplyParts, func(tx *store.Tx) (store.Page[parts.Movement], error) {
+		return parts.Movements(tx, part, after)
 	})
 }

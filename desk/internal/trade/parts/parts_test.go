@@ -14,7 +14,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 var administrator = authz.Principal{Account: 1, Role: authz.Administrator}
@@ -60,8 +59,8 @@ func numbers(t *testing.T, s *Service, q Query) (found []string) {
 func TestSearch(t *testing.T) {
 	s := newService(t)
 	storetest.Update(t, s.cfg.DB, func(tx *store.Tx) error {
-		return errors.Join(stock.SaveWarehouse(tx, stock.Warehouse{Name: "Central"}),
-			stock.Move(tx, stock.Movement{Part: 2, Warehouse: stock.Warehouse{ID: 1}, OnHand: 1}))
+		return errors.Join(SaveWarehouse(tx, Warehouse{Name: "Central"}),
+			Move(tx, Movement{Part: 2, Warehouse: Warehouse{ID: 1}, OnHand: 1}))
 	})
 	for q, want := range map[Query]string{
 		{Text: "41060a"}:                        "41 06-0A",

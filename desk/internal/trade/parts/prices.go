@@ -13,7 +13,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -31,7 +30,7 @@ type Offer struct {
 	ID       int64
 	Discount int64 // hundredths of a per cent
 	Net      scalar.Amount
-	Stock    []stock.Level
+	Stock    []Level
 }
 
 // Available returns the unreserved quantity in all warehouses.
@@ -72,7 +71,7 @@ func (v Version) offerByID(tx *store.Tx, client, id int64) (Offer, error) {
 	}
 	o.Unit = cmp.Or(o.Unit, Piece)
 	o.Net = scalar.Amount{Hundredths: (o.Price*(fullRate-o.Discount) + fullRate/2) / fullRate, Currency: v.Currency}
-	o.Stock, err = stock.Levels(tx, id)
+	o.Stock, err = Levels(tx, id)
 	return o, err
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/desk/internal/trade/stock"
 )
 
 const (
@@ -107,7 +106,7 @@ func (m *matcher) query(q Query) bitmap {
 		matches.intersect(m.terms(wearTerm+string(q.Wear), ""))
 	}
 	if q.Available {
-		available, err := stock.Bitmap(m.tx, m.blocks)
+		available, err := Bitmap(m.tx, m.blocks)
 		m.err = cmp.Or(m.err, err)
 		matches.intersect(available)
 	}

@@ -1,4 +1,4 @@
-package stock
+package parts
 
 import (
 	"errors"
@@ -35,17 +35,17 @@ func scanWarehouse(row store.Row) (w Warehouse, err error) {
 	return w, err
 }
 
-// Kind is the reason for a movement. Its values are stored.
-type Kind string
+// MovementKind is the reason for a movement. Its values are stored.
+type MovementKind string
 
 // The kinds of movement.
 const (
-	Received Kind = "received"
-	Counted  Kind = "counted"
-	Reserved Kind = "reserved"
-	Released Kind = "released"
-	Shipped  Kind = "shipped"
-	Returned Kind = "returned"
+	Received MovementKind = "received"
+	Counted  MovementKind = "counted"
+	Reserved MovementKind = "reserved"
+	Released MovementKind = "released"
+	Shipped  MovementKind = "shipped"
+	Returned MovementKind = "returned"
 )
 
 // Movement is a change to the stock of one part in one warehouse.
@@ -53,7 +53,7 @@ type Movement struct {
 	At               time.Time // set by Move
 	Part             int64
 	Warehouse        Warehouse // Move uses only the ID
-	Kind             Kind
+	Kind             MovementKind
 	OnHand, Reserved int64 // changes in quantity; negative for a decrease
 	Order            int64 // 0 if no order caused the movement
 }

@@ -1,4 +1,4 @@
-package nhtsa
+package recalls
 
 import (
 	"archive/zip"
@@ -30,7 +30,7 @@ func TestReadCombinesRowsOfBothLayouts(t *testing.T) {
 	archive.Close()
 	stream.Close()
 	for _, data := range [][]byte{[]byte(text), zipped.Bytes(), gzipped.Bytes()} {
-		recalls, err := Read(data, []string{"Other", " example"})
+		recalls, err := readNHTSA(data, []string{"Other", " example"})
 		if err != nil || len(recalls) != 1 {
 			t.Fatalf("%d recalls: %v", len(recalls), err)
 		}
@@ -48,7 +48,7 @@ func TestMalformedFilesAreRejected(t *testing.T) {
 		strings.Repeat("x", maxRowBytes+1):          "import_encoding",
 		"PK\x03\x04":                                "import_encoding",
 	} {
-		if _, err := Read([]byte(text), []string{"Example"}); fault.Code(err) != code {
+		if _, err := readNHTSA([]byte(text), []string{"Example"}); fault.Code(err) != code {
 			t.Errorf("%.30q: %v, want %s", text, err, code)
 		}
 	}
@@ -59,7 +59,7 @@ func TestNissanRecalls(t *testing.T) {
 	if err != nil {
 		t.Skip("the sample of NHTSA's file is not available:", err)
 	}
-	recalls, err := Read(data, []string{"Nissan", "Infiniti"})
+	recalls, err := readNHTSA(data, []string{"Nissan", "Infiniti"})
 	if err != nil || len(recalls) != 101 {
 		t.Fatalf("%d recalls: %v", len(recalls), err)
 	}
@@ -84,7 +84,7 @@ func checkShortened(t *testing.T, recalls map[string]*Recall) {
 func FuzzRead(f *testing.F) {
 	f.Add([]byte(row(29, "V", "2024")))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		recalls, _ := Read(data, []string{"Example"})
+		recalls, _ := readNHTSA(data, []string{"Example"})
 		checkShortened(t, recalls)
 	})
 }

@@ -1,4 +1,4 @@
-package layout
+package repository
 
 import (
 	"go/parser"

@@ -1,4 +1,4 @@
-package nhtsa
+package recalls
 
 import (
 	"archive/zip"
@@ -91,9 +91,9 @@ func (r Recall) Warning() string {
 	return text
 }
 
-// Read returns the vehicle recalls for the given makes, keyed by recall number. It ignores recalls of equipment and
+// readNHTSA returns the vehicle recalls for the given makes, keyed by recall number. It ignores recalls of equipment and
 // tyres. Error codes: import_encoding, import_row, import_too_long.
-func Read(data []byte, makes []string) (map[string]*Recall, error) {
+func readNHTSA(data []byte, makes []string) (map[string]*Recall, error) {
 	content, err := decompress(data)
 	if err != nil {
 		return nil, fault.New("import_encoding", "", "cannot open the archive").Because(err)
