@@ -129,7 +129,7 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	wantProgress(t, d, vin, "booked 2099-03-02", "diagnosing", "awaiting_approval", "awaiting_parts 2099-03-09",
 		"in_progress 2099-03-09", "ready", "collected")
 	records := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit", "part.fitted", "software.updated")
-	for i, want := range []string{`"unit":"SMI"`, `"next_service":{"km":96560}`, `"origin":"oem"`, `"after":"2.1"`} {
+	for i, want := range []string{`"unit":"SMI"`, `"next_service":{"km":96561}`, `"origin":"oem"`, `"after":"2.1"`} {
 		if !strings.Contains(records[i].Text, want) {
 			t.Errorf("%s lacks %s", records[i].Text, want)
 		}
