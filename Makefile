@@ -5,18 +5,27 @@ FUZZTIME ?= 60s
 DURATION ?= 5m
 SEED   ?= $(shell date +%s)
 NODES  ?= 4
+MODULE := github.com/milepost-log/milepost
 
-# Building, testing and linting share one build cache only if they all use -trimpath.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+# Every target compiles the dependencies as packaging/release.sh does, so that all share one build cache.
+export CGO_ENABLED := 0
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+
+# Checks spend more time compiling this module than running it, so they compile it without inlining and collect garbage
+# less often. Temporary files go in /dev/shm if it is executable and has 4 GB free. Set TMPDIR=/tmp to use a disk,
+# as race and torture do.
+IN_MEMORY = $(shell grep -qs ' /dev/shm .*noexec' /proc/mounts || df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 && $$4 > 4000000 {print "/dev/shm"}')
+CHECK = GOGC=400 GOFLAGS="$(GOFLAGS) '-gcflags=$(MODULE)/...=-dwarf=false -l'"
+TEST  = $(CHECK) TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test -vet=off
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-own test-thirdparty race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release debian man wasm clean
+.PHONY: help build demo test test-long race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release reproducible debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: bin/checker.html ## build bin/milepost and the browser verification page
-	@$(GO) build -trimpath -o $(BIN) ./cmd/milepost
+	@GOGC=400 $(GO) build -o $(BIN) ./cmd/milepost
 
 bin/checker.html: go.mod $(shell find certs record verify internal/locale cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
 	@mkdir -p bin && GO="$(GO)" $(GO) run ./cmd/checker $@
@@ -24,30 +33,31 @@ bin/checker.html: go.mod $(shell find certs record verify internal/locale cmd/ch
 demo: build ## run four nodes, verify a vehicle history offline and detect forgeries
 	@./$(BIN) demo --dir demo
 
-# The tests are CPU-bound, so they run with a higher GOGC and without go vet (see make lint). Temporary files go
-# in /dev/shm if it is executable and has 4 GB free. Set TMPDIR=/tmp to use a disk, as race and torture do.
-IN_MEMORY = $(shell grep -qs ' /dev/shm .*noexec' /proc/mounts || df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 && $$4 > 4000000 {print "/dev/shm"}')
-test: ## run all tests
+# A test whose name ends in _Long runs in test-long, and every other test in test. The slowest packages start first.
+test: ## run the quick tests
+	@$(TEST) -p 3 -timeout 25m -skip '_Long$$' ./node ./cmd/milepost ./desk/internal/app ./...
+
+LONG_PACKAGES = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=thirdparty '_Long\b' ./*/)))
+test-long: ## run the remaining tests: browsers, crashes, large inputs and third-party implementations
 	@for b in chromium chromium-browser google-chrome google-chrome-stable; do command -v $$b >/dev/null && exit; done; \
 	  echo "Chromium is not installed: skipping the browser tests"
-	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(MAKE) --no-print-directory -j2 test-own test-thirdparty
+	@$(TEST) -p 3 -timeout 25m -run '_Long$$' $(LONG_PACKAGES)
+	@cd node/thirdparty && $(TEST) -timeout 25m ./...
 
-test-own: # start the slowest packages first
-	@$(GO) test -vet=off -p 3 -timeout 25m ./node ./cmd/milepost ./desk/internal/app ./...
-	@GOOS=js GOARCH=wasm $(GO) build ./verify/...
-
-test-thirdparty:
-	@cd node/thirdparty && $(GO) test -vet=off -timeout 25m ./...
-
+# Arithmetic and SQLite's translated C code are not instrumented: they share no memory between goroutines, and would
+# account for much of the time.
+UNINSTRUMENTED := $(addprefix crypto/internal/fips140/,edwards25519/... mlkem sha3) github.com/cloudflare/circl/... \
+  github.com/oasisprotocol/... golang.org/x/crypto/scrypt github.com/ncruces/go-sqlite3-wasm/...
 race: ## run the tests of the concurrent packages with the race detector
-	@$(GO) test -vet=off -race -short -parallel 3 -timeout 30m ./certs/... ./log/... ./node/... \
-	  ./desk/internal/platform/store ./desk/internal/platform/jobs ./desk/internal/platform/submit ./desk/internal/platform/readmodel ./cmd/milepost/internal/proofbatch
+	@CGO_ENABLED=1 $(CHECK) $(GO) test -vet=off -race $(UNINSTRUMENTED:%='-gcflags=%=-dwarf=false -race=false') \
+	  -short -parallel 3 -timeout 30m ./node/... ./certs/... ./log/... ./cmd/milepost/internal/proofbatch \
+	  $(addprefix ./desk/internal/platform/,store jobs submit readmodel)
 
 lint: ## gofmt, go vet and staticcheck
 	@bad=$$(gofmt -l .); if [ -n "$$bad" ]; then echo "gofmt would change:"; echo "$$bad"; exit 1; fi
-	@$(GO) vet ./... && $(GO) tool staticcheck ./...
-	@GOOS=js GOARCH=wasm $(GO) vet ./cmd/checker
-	@cd node/thirdparty && $(GO) vet ./...
+	@export $(CHECK) GOMEMLIMIT=3GiB; $(GO) vet ./... && $(GO) tool staticcheck ./...
+	@export GOGC=400 GOOS=js GOARCH=wasm; $(GO) build -gcflags=all=-l ./verify/... && $(GO) vet -gcflags=all=-l ./cmd/checker
+	@cd node/thirdparty && $(CHECK) $(GO) vet ./...
 
 # Go's fuzzer can report "context deadline exceeded" when its time runs out. That is not a failure.
 fuzz: ## run every fuzz target for FUZZTIME each
@@ -62,14 +72,14 @@ fuzz: ## run every fuzz target for FUZZTIME each
 	done
 
 simulation: ## simulate Raft under network faults for SEEDS (1000) seeds, then with each workaround reverted
-	@GOGC=400 TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test ./node/internal/consensus -count 1 -timeout 0 \
+	@$(TEST) ./node/internal/consensus -count 1 -timeout 0 \
 	  -args -simulation.seeds $(or $(SEEDS),1000) -simulation.reverts
 
 RELEASES := 3c9b056 d7973f3 65cc584
 verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types, witnesses and timestamps
-	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node -run '^TestExtensionTypes$$' -count 1 -v
-	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off ./node/internal/limits -run '^TestTwentyNodes' -count 1 -v
-	@cd node/thirdparty && MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(GO) test -vet=off -run '^TestWitnessesAndTimestamps$$' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node -run '^TestExtensionTypes$$' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node/internal/limits -run '^TestTwentyNodes' -count 1 -v
+	@cd node/thirdparty && MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) -run '^TestWitnessesAndTimestamps$$' -count 1 -v
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost
 	@$(GO) build -o $(BIN) ./cmd/milepost
@@ -78,20 +88,20 @@ upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest
 
 sizing: ## measure idle traffic with 4, 8 and 20 nodes, and admit 2,000 members
 	@$(GO) test -vet=off ./node/internal/limits -run 'IdleTraffic|TwoThousand' -count 1 -v -args -sizing
-	@$(GO) test -vet=off ./cmd/milepost -run '^TestBatchAdmission$$' -count 1 -v -args -sizing
+	@$(GO) test -vet=off ./cmd/milepost -run '^TestBatchAdmission_Long$$' -count 1 -v -args -sizing
 
 $(RELEASES:%=bin/milepost-%): bin/milepost-%:
 	@source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; git archive $* | tar -x -C "$$source" && \
-	  $(GO) build -C "$$source" -trimpath -o "$(abspath $@)" ./cmd/milepost
+	  GOGC=400 $(GO) build -C "$$source" -o "$(abspath $@)" ./cmd/milepost
 
 torture: ## inject faults into NODES processes for DURATION (with SEED), and check that no record is lost
-	@$(GO) test ./node/torture -run '^TestTorture$$' -v -count 1 -timeout 0 -args -torture.duration $(DURATION) -torture.seed $(SEED) -torture.nodes $(NODES)
+	@$(GO) test ./node/torture -run '^TestTorture_Long$$' -v -count 1 -timeout 0 -args -torture.duration $(DURATION) -torture.seed $(SEED) -torture.nodes $(NODES)
 
 fleet: ## run the full fleet scenario: 250 vehicles, 40,000 records
 	@$(GO) test ./cmd/milepost -run TestFleetStory -whole-fleet -v -timeout 20m
 
 hostile: ## send REQUESTS (100000) invalid requests at 1,000/s (with SEED); fail if valid throughput halves
-	@MILEPOST_TEST_HOSTILE=$(or $(REQUESTS),100000) MILEPOST_TEST_SEED=$(SEED) $(GO) test -run '^TestHostile$$' -count 1 -v -timeout 2h ./node
+	@MILEPOST_TEST_HOSTILE=$(or $(REQUESTS),100000) MILEPOST_TEST_SEED=$(SEED) $(GO) test -run '^TestHostile_Long$$' -count 1 -v -timeout 2h ./node
 
 bench: build ## measure performance, and compare with etcd if installed; GROW=1 adds a million-record log
 	@./$(BIN) bench $(if $(GROW),--grow)
@@ -128,7 +138,10 @@ wasm: bin/checker.html ## build only the verification page, bin/checker.html
 
 release: ## build reproducible binaries, .deb and .rpm packages, the verification page and SHA256SUMS in dist/
 	@GO="$(GO)" packaging/release.sh dist
-	@MILEPOST_TEST_RELEASE=1 $(GO) test ./cmd/milepost -run '^(TestReleaseIsReproducible|TestRPMPackage|TestImage)$$' -count 1
+	@MILEPOST_TEST_RELEASE=1 $(TEST) ./cmd/milepost -run '^(TestReleaseIsReproducible|TestRPMPackage|TestImage)$$' -count 1
+
+reproducible: ## check that two builds of the binary and the verification page are identical
+	@MILEPOST_TEST_RELEASE=1 $(TEST) ./cmd/milepost -run '^TestReleaseIsReproducible$$' -count 1
 
 debian: ## test the .deb and the installation guide in a clean Debian (needs root and debootstrap), and go install
 	@MILEPOST_TEST_DEBIAN=$(or $(ROOT),$(CURDIR)/bin/debian) $(GO) test ./cmd/milepost -run '^(TestDebianPackage|TestGoInstall)$$' -count 1 -v -timeout 20m

@@ -86,7 +86,7 @@ func (l *load) note(try int, bulk [][]byte, ans *client.SubmitAnswer) error {
 
 // The leader and then a follower are killed under load and restarted. Every node ends with the same tree, which
 // holds each acknowledged record exactly once.
-func TestKillLeaderThenFollower(t *testing.T) {
+func TestKillLeaderThenFollower_Long(t *testing.T) {
 	t.Parallel()
 	started := time.Now()
 	records, clients := 20_000, 8

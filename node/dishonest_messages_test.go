@@ -22,7 +22,7 @@ import (
 
 // One of four nodes replays old checkpoints, returns invalid cosignatures or floods its peers. Whatever its Raft
 // role, the other nodes continue and report it, and no proof file that contains its forgeries verifies.
-func TestDishonestNodeMessages(t *testing.T) {
+func TestDishonestNodeMessages_Long(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
 		t.Run(r.name, func(t *testing.T) {
@@ -266,7 +266,7 @@ func TestFalseTreeSizeIsIgnored(t *testing.T) {
 
 // A node floods Raft with requests from past terms, without disrupting the others. The real node is stopped so that
 // the test can use its address.
-func TestRaftMessageFlood(t *testing.T) {
+func TestRaftMessageFlood_Long(t *testing.T) {
 	t.Parallel()
 	for _, id := range []string{"leeds", "mutual"} {
 		t.Run(id, func(t *testing.T) {

@@ -85,7 +85,7 @@ func noQuorum(c *nodetest.Harness, liar, at string, note []byte) {
 // One of four nodes signs a different tree: it forks the log, hides a record, or reorders or rewrites its ledger. As
 // a follower it has no effect. As the leader it blocks acknowledgements until it is replaced. The other nodes reject
 // its checkpoint, save the checkpoint as evidence and report the node. Its proof files do not verify.
-func TestDishonestNodeTree(t *testing.T) {
+func TestDishonestNodeTree_Long(t *testing.T) {
 	t.Parallel()
 	for _, r := range roles {
 		t.Run(r.name, func(t *testing.T) {

@@ -115,7 +115,7 @@ func holds(c *nodetest.Harness, id string, acked map[string]uint64) {
 }
 
 // All disks fill up together. No acknowledged record is lost, and the rest can be resubmitted once there is space.
-func TestAllDisksFull(t *testing.T) {
+func TestAllDisksFull_Long(t *testing.T) {
 	t.Parallel()
 	c, disks := startOnDisks(t, map[string]int{"lyon": 1 << 20, "turin": 1 << 20, "leeds": 1 << 20, "mutual": 1 << 20})
 	ids := c.IDs()

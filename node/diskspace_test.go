@@ -154,7 +154,7 @@ func TestMajorityLowOnDiskSpace(t *testing.T) {
 }
 
 // A leader stops when a database call hangs, and the others elect a new one.
-func TestHangingDisk(t *testing.T) {
+func TestHangingDisk_Long(t *testing.T) {
 	t.Parallel()
 	for _, file := range []string{"raft.db", "tree.db", "heads.db"} {
 		t.Run(file, func(t *testing.T) {

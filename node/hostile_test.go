@@ -295,7 +295,7 @@ func memory(pid int) int {
 
 // A node receives malformed, slow and half-open API and Raft requests, with and without valid TLS. It keeps serving
 // honest clients with bounded memory. `make hostile` sends 100,000 and requires at least half the normal throughput.
-func TestHostile(t *testing.T) {
+func TestHostile_Long(t *testing.T) {
 	t.Parallel()
 	const perSecond = 1000
 	count, window, seed := 1000, 500*time.Millisecond, uint64(1)

@@ -15,7 +15,7 @@ import (
 
 // Two nodes join a three-of-three cluster together. The checkpoint that covers their registration needs a
 // cosignature from one of them, so they must be able to replicate before it is published.
-func TestTwoNodesJoinTogether(t *testing.T) {
+func TestTwoNodesJoinTogether_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)

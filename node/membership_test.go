@@ -252,7 +252,7 @@ func TestKeyRotationOnAnIdleLog(t *testing.T) {
 
 // All keys are rotated while a node is down, so it and its peers no longer recognise each other. A governance proof
 // reconnects them.
-func TestReconnectAfterAllKeysRotate(t *testing.T) {
+func TestReconnectAfterAllKeysRotate_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)

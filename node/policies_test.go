@@ -274,7 +274,7 @@ func TestARemovedNodeIsNotMissed(t *testing.T) {
 }
 
 // Governance changes that concern other nodes do not prompt for the passphrase.
-func TestPassphraseIsAskedForAtTheStartOnly(t *testing.T) {
+func TestPassphraseIsAskedForAtTheStartOnly_Long(t *testing.T) {
 	t.Parallel()
 	var alone atomic.Bool
 	c := nodetest.New(t, func(id string, cfg *node.Config) {
@@ -298,7 +298,7 @@ func TestPassphraseIsAskedForAtTheStartOnly(t *testing.T) {
 }
 
 // The cluster continues while the leader waits for the passphrase of its new key.
-func TestAPassphraseMayTakeLong(t *testing.T) {
+func TestAPassphraseMayTakeLong_Long(t *testing.T) {
 	t.Parallel()
 	asked, typed := make(chan struct{}), make(chan struct{})
 	c := nodetest.Start(t, func(id string, cfg *node.Config) {

@@ -24,7 +24,7 @@ import (
 // Power fails at arbitrary points during writes to the three databases, leaving any subset of the unsynced data. The
 // databases still open and agree, every acknowledged record and released cosignature survives, and the node
 // restarts.
-func TestPowerLoss(t *testing.T) {
+func TestPowerLoss_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewWith(t, embed.Config{LastWord: func(c *cluster.Cluster) { c.Nodes = c.Nodes[:1] }}, nil)
 	id := c.Cluster.Cluster.Nodes[0].ID

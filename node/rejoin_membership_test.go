@@ -55,7 +55,7 @@ func (c changingCluster) forget(ids ...string) {
 
 // Apart from leeds, every node of the early log has gone, and packets to one of them are dropped. A node returns from
 // genesis, and from a backup of that time.
-func TestRejoinAfterMostNodesHaveGone(t *testing.T) {
+func TestRejoinAfterMostNodesHaveGone_Long(t *testing.T) {
 	t.Parallel()
 	c := startChanging(t, 3)
 	old := backUp(c.Harness, "leeds")
@@ -76,7 +76,7 @@ func TestRejoinAfterMostNodesHaveGone(t *testing.T) {
 }
 
 // An early policy needed more nodes than are running now. The current policy decides how many copies are needed.
-func TestRejoinCountsCopiesByTheCurrentPolicy(t *testing.T) {
+func TestRejoinCountsCopiesByTheCurrentPolicy_Long(t *testing.T) {
 	t.Parallel()
 	c := startChanging(t, 4)
 	c.Quorum = 5
@@ -96,7 +96,7 @@ func TestRejoinCountsCopiesByTheCurrentPolicy(t *testing.T) {
 
 // Thieves have the keys and data of a whole former quorum, and continue the log from before its removal. Their tree is
 // larger than the real one. The returning node has neither data nor markers.
-func TestRejoinIgnoresRemovedNodes(t *testing.T) {
+func TestRejoinIgnoresRemovedNodes_Long(t *testing.T) {
 	t.Parallel()
 	c := startChanging(t, 4)
 	c.ChangeVotes(node.VotePromote, "lyon")

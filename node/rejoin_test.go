@@ -98,7 +98,7 @@ func wantSidelined(c *nodetest.Harness, id, asker string) {
 
 // In each shape of cluster, the leader loses its disk three times: it returns without a backup, from its own old
 // backup, and from a peer's fresh backup without its markers. Then the last node, which may have no vote, does so.
-func TestLostDisk(t *testing.T) {
+func TestLostDisk_Long(t *testing.T) {
 	t.Parallel()
 	for _, shape := range [][2]int{{2, 1}, {2, 2}, {3, 3}, {4, 3}, {5, 5}} {
 		t.Run(fmt.Sprintf("%d nodes, %d voters", shape[0], shape[1]), func(t *testing.T) {
@@ -309,7 +309,7 @@ func TestRejoinRemembersItsLastCosignature(t *testing.T) {
 }
 
 // Since its backup, the node and a peer have rotated their keys, one node has joined and another has left.
-func TestRejoinAfterGovernanceChanges(t *testing.T) {
+func TestRejoinAfterGovernanceChanges_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	old := backUp(c, "turin")

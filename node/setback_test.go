@@ -101,7 +101,7 @@ func wantNoCampaign(c *nodetest.Harness, id string) {
 
 // A voter is restored from stale data while the only other holder of the latest record is down. No leader is elected
 // until that holder returns, even if the progress marker was restored too.
-func TestStaleRestoreWhileAPeerIsDown(t *testing.T) {
+func TestStaleRestoreWhileAPeerIsDown_Long(t *testing.T) {
 	t.Parallel()
 	for name, what := range map[string]int{"files": files, "machine": machine} {
 		t.Run(name, func(t *testing.T) {
@@ -232,7 +232,7 @@ func TestStaleRestoreToBeforeAnElection(t *testing.T) {
 
 // Two of three voters are restored from stale data. They catch up if the third has the entries, and report the
 // problem if only a non-voter has them.
-func TestStaleRestoreOfTwoVoters(t *testing.T) {
+func TestStaleRestoreOfTwoVoters_Long(t *testing.T) {
 	t.Parallel()
 	for name, third := range map[string]bool{"the third voter has everything": true, "only the cosigner has everything": false} {
 		t.Run(name, func(t *testing.T) {
@@ -273,7 +273,7 @@ func TestStaleRestoreOfTwoVoters(t *testing.T) {
 
 // With three of four nodes restored, the acknowledged records are unknown, and each node reports all positions. A
 // restored single-node log refuses to start.
-func TestStaleRestoreOfMostNodes(t *testing.T) {
+func TestStaleRestoreOfMostNodes_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	c.Stop()
@@ -312,7 +312,7 @@ func TestStaleRestoreOfMostNodes(t *testing.T) {
 
 // After a power cut, each node in turn stays down and the rest continue. This covers two to five voters, including
 // bare-majority quorums.
-func TestPowerCutWithEachNodeAway(t *testing.T) {
+func TestPowerCutWithEachNodeAway_Long(t *testing.T) {
 	t.Parallel()
 	for name, voters := range map[string]int{"three voters and a cosigner": 3, "five voters": 5} {
 		t.Run(name, func(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 )
 
 // A response is built before it is sent, so a slow reader holds no view open and cannot make tree.db grow.
-func TestSlowReadersHoldNoView(t *testing.T) {
+func TestSlowReadersHoldNoView_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	car := nodetest.NewVIN()

@@ -14,13 +14,14 @@ mkdir -p "$out"
 out=$(cd "$out" && pwd)
 version=$(sed -n 's/^const Version = "\(.*\)"$/\1/p' node/client/version.go)
 commit=$(git rev-parse --short=12 HEAD 2>/dev/null || true)
-export GOFLAGS=-mod=readonly GOTOOLCHAIN=local
+# The compiler flags are the Makefile's, so that a release reuses the packages that make has compiled.
+export CGO_ENABLED=0 GOFLAGS="-mod=readonly -trimpath -gcflags=all=-dwarf=false" GOTOOLCHAIN=local
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 
 # Without paths, cgo and a build ID, the binary does not depend on the build machine.
 program() { # GOOS GOARCH FILE
-  CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go" build -trimpath -buildvcs=false \
+  GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 "$go" build -buildvcs=false \
     -ldflags "-s -w -buildid= -X github.com/milepost-log/milepost/node/client.commit=$commit" -o "$3" ./cmd/milepost
 }
 

@@ -164,7 +164,7 @@ func TestPassphrase(t *testing.T) {
 func TestPassphraseWithDefaultWorkFactor(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("-short leaves out two scrypt runs of a second each; make test runs them")
+		t.Skip("-short leaves out two scrypt runs of a second each")
 	}
 	path := filepath.Join(t.TempDir(), "k")
 	if err := newKey(t, UseTLS, "n1").WriteFile(path, []byte("secret")); err != nil {

@@ -15,7 +15,7 @@ import (
 
 // The page's WebAssembly binaries contain no function names, file names or line numbers. The browser tests check
 // that they still run.
-func TestProgramsWithoutLines(t *testing.T) {
+func TestProgramsWithoutLines_Long(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)
 	html, err := built()

@@ -61,7 +61,7 @@ func TestWitnessesAreNamed(t *testing.T) {
 
 // The smaller program cannot verify timestamps, so opening the details loads the larger one, which also writes the
 // summary and the report in the page's language.
-func TestTimestampsAndReportsInTheBrowser(t *testing.T) {
+func TestTimestampsAndReportsInTheBrowser_Long(t *testing.T) {
 	t.Parallel()
 	c := buyertest.Named("clean")
 	file, policy := timestamped(t, c)

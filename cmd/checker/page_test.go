@@ -73,7 +73,7 @@ func typed(vin string) string {
 
 // Each verdict is clearly visible on phone and desktop screens, in light and dark mode. Set MILEPOST_TEST_SCREENS to
 // a directory to save screenshots.
-func TestVerdictsFitTheScreen(t *testing.T) {
+func TestVerdictsFitTheScreen_Long(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	dir := site(t)
@@ -113,7 +113,7 @@ func TestVerdictsFitTheScreen(t *testing.T) {
 }
 
 // A buyer opens the page on a phone from a static website.
-func TestABuyerWithAPhone(t *testing.T) {
+func TestABuyerWithAPhone_Long(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	dir := site(t)
@@ -211,7 +211,7 @@ func TestABuyerWithAPhone(t *testing.T) {
 }
 
 // A saved copy of the page works without a website.
-func TestPageWorksOffline(t *testing.T) {
+func TestPageWorksOffline_Long(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	dir := site(t)
@@ -248,7 +248,7 @@ func another(t testing.TB) (url string, reached func() int64) {
 
 // In an unsupported browser, the page shows an error message. In a supported browser, the page cannot contact other
 // websites or run injected scripts.
-func TestPageIsSandboxed(t *testing.T) {
+func TestPageIsSandboxed_Long(t *testing.T) {
 	t.Parallel()
 	elsewhere, reached := another(t)
 	b := openBrowser(t)

@@ -21,7 +21,7 @@ import (
 var tags = regexp.MustCompile(`<[^>]*>`)
 
 // The command, the page, the evidence report and a node give the same verdict for the same file, VIN and time.
-func TestSameVerdictEverywhere(t *testing.T) {
+func TestSameVerdictEverywhere_Long(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	program := filepath.Join(dir, "milepost")

@@ -53,7 +53,7 @@ func (p *tab) setLanguage(lang locale.Language) {
 		document.getElementById("language").dispatchEvent(new Event("change"))`, lang))
 }
 
-func TestDashboardInFourLanguages(t *testing.T) {
+func TestDashboardInFourLanguages_Long(t *testing.T) {
 	t.Parallel()
 	c := buyertest.Named("clean")
 	p := openBrowser(t).openCase(c, `Object.defineProperty(navigator, "languages", { value: ["nl", "de-CH", "en"] })`)
@@ -82,7 +82,7 @@ func TestDashboardInFourLanguages(t *testing.T) {
 
 // If a clocked car is also stolen, written off and has failed its inspection, all three alerts are visible without
 // scrolling.
-func TestAlertsAreOnTheFirstScreen(t *testing.T) {
+func TestAlertsAreOnTheFirstScreen_Long(t *testing.T) {
 	t.Parallel()
 	h := simulate.History{Now: time.Date(2026, 9, 28, 0, 0, 0, 0, time.UTC)}
 	for i, km := range []int64{120_000, 150_000, 60_000, 80_000} {

@@ -90,7 +90,7 @@ func (s *website) link(secret []byte) string {
 }
 
 // A buyer opens the seller's link, types the VIN and gets the verdict, using only the keyboard.
-func TestALinkOnAPhone(t *testing.T) {
+func TestALinkOnAPhone_Long(t *testing.T) {
 	t.Parallel()
 	b := openBrowser(t)
 	s := openWebsite(t)

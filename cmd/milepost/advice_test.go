@@ -213,7 +213,7 @@ var troubles = []trouble{
 
 // The commands `doctor` and `cluster status` identify the cause of each fault, and following their advice fixes the
 // fault.
-func TestAdviceFixesFaults(t *testing.T) {
+func TestAdviceFixesFaults_Long(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

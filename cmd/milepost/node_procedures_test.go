@@ -25,8 +25,8 @@ var nodeEmergencies = map[string][]string{
 
 const nodeProcedureScripts = "testdata/node_procedures"
 
-// TestNodeProcedures runs the manual's emergency procedures for nodes as printed, on real processes.
-func TestNodeProcedures(t *testing.T) {
+// TestNodeProcedures_Long runs the manual's emergency procedures for nodes as printed, on real processes.
+func TestNodeProcedures_Long(t *testing.T) {
 	t.Parallel()
 	example, err := filepath.Abs("../../cluster.toml")
 	if err != nil {

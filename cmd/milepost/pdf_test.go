@@ -13,7 +13,7 @@ import (
 )
 
 // A real browser renders the report as a PDF with the requested paper size.
-func TestReportAsPDF(t *testing.T) {
+func TestReportAsPDF_Long(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("browser tests are skipped with -short")

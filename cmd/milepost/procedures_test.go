@@ -20,10 +20,10 @@ import (
 	"github.com/milepost-log/milepost/verify"
 )
 
-var sizing = flag.Bool("sizing", false, "admit 2,000 dealers in TestBatchAdmission")
+var sizing = flag.Bool("sizing", false, "admit 2,000 dealers in TestBatchAdmission_Long")
 
-// TestProcedures runs the manual's governance procedures as printed, at the first and the newest feature level.
-func TestProcedures(t *testing.T) {
+// TestProcedures_Long runs the manual's governance procedures as printed, at the first and the newest feature level.
+func TestProcedures_Long(t *testing.T) {
 	t.Parallel()
 	for _, level := range []int{1, verify.FeatureLevel} {
 		t.Run(fmt.Sprint("level", level), func(t *testing.T) {
@@ -33,8 +33,8 @@ func TestProcedures(t *testing.T) {
 	}
 }
 
-// TestBatchAdmission admits many dealers with the commands in the manual.
-func TestBatchAdmission(t *testing.T) {
+// TestBatchAdmission_Long admits many dealers with the commands in the manual.
+func TestBatchAdmission_Long(t *testing.T) {
 	t.Parallel()
 	if commands := printedCommands(t.Fatalf, "governance.md", "Admit many members"); len(commands) > 10 {
 		t.Errorf("the governors need %d commands", len(commands))

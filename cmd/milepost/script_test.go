@@ -52,7 +52,12 @@ func TestMain(m *testing.M) {
 }
 
 // TestScripts runs the end-to-end scripts in testdata/script. Each script begins with a comment stating its purpose.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
+
+// TestScripts_Long runs the scripts that follow a whole story or start many processes.
+func TestScripts_Long(t *testing.T) { runScripts(t, "testdata/script/long") }
+
+func runScripts(t *testing.T, dir string) {
 	t.Parallel()
 	example, err := filepath.Abs("../../cluster.toml")
 	if err != nil {
@@ -63,7 +68,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script", RequireExplicitExec: true, RequireUniqueNames: true,
+		Dir: dir, RequireExplicitExec: true, RequireUniqueNames: true,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("GOGC", os.Getenv("GOGC")) // inherit the setting from `make test`
 			e.Setenv("EXAMPLE", example)

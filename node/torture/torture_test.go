@@ -27,7 +27,7 @@ var (
 // Nodes are killed, frozen, partitioned, slowed, given skewed clocks and full disks, emptied, added, removed and
 // replaced while clients write and read. No acknowledged record may be lost or duplicated, all nodes must converge on
 // one tree, every checkpoint must be consistent with it, and strict reads must be linearizable.
-func TestTorture(t *testing.T) {
+func TestTorture_Long(t *testing.T) {
 	t.Parallel()
 	length := *duration
 	long := length > 0

@@ -103,10 +103,10 @@ func TestHugeHistory(t *testing.T) {
 }
 
 // Beyond the limit, each month is represented by its lowest and highest readings.
-func TestHistoryBeyondTheLimit(t *testing.T) {
+func TestHistoryBeyondTheLimit_Long(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("-short leaves out twenty thousand readings; make test judges them")
+		t.Skip("-short leaves out twenty thousand readings")
 	}
 	var rs []row
 	for i := range maxJudged + 1 {

@@ -77,7 +77,7 @@ func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	}
 }
 
-func TestRepairOrderIsInvoicedPaidAndCredited(t *testing.T) {
+func TestRepairOrderIsInvoicedPaidAndCredited_Long(t *testing.T) {
 	t.Parallel()
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	ada, company := d.Hire("Ada", authz.Administrator), d.AddClient("Rhône Vans", vin)

@@ -57,7 +57,7 @@ func (b caseBrowser) send(action, expected string, fields ...string) string {
 	return b.Eval("location.pathname")
 }
 
-func TestClaimInABrowser(t *testing.T) {
+func TestClaimInABrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, p := caseBrowser{desktest.NewBrowser(t), t}, startParties(t)
 	second, financier := p.manufacturer.Hire("Max", authz.Support), p.manufacturer.Hire("Fay", authz.Financier)
@@ -105,7 +105,7 @@ func TestClaimInABrowser(t *testing.T) {
 	b.Wait(`document.querySelectorAll(".steps .done").length === 5`)
 }
 
-func TestDisputeInABrowser(t *testing.T) {
+func TestDisputeInABrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, d, vin := caseBrowser{desktest.NewBrowser(t), t}, desktest.Start(t), desktest.VIN(1)
 	log, clerk, card := d.Cluster, d.Hire("Ada", authz.Reception), "/cars/"+vin
@@ -135,7 +135,7 @@ func TestDisputeInABrowser(t *testing.T) {
 	}
 }
 
-func TestCustomersInABrowser(t *testing.T) {
+func TestCustomersInABrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, d, vin := caseBrowser{desktest.NewBrowser(t), t}, desktest.Start(t), desktest.VIN(1)
 	admin := d.Hire("Ada", authz.Administrator)
@@ -157,7 +157,7 @@ func TestCustomersInABrowser(t *testing.T) {
 }
 
 // An overdue appeal passes to the arbitrators without any new record. Its deadline skips a weekend and a holiday.
-func TestOverdueAppeal(t *testing.T) {
+func TestOverdueAppeal_Long(t *testing.T) {
 	t.Parallel()
 	p := startParties(t)
 	arbitrator := p.log.Desk(desktest.Arbitration).Hire("Ari", authz.Arbitrator)

@@ -11,7 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 )
 
-func TestCheckInWithABrowser(t *testing.T) {
+func TestCheckInWithABrowser_Long(t *testing.T) {
 	t.Parallel()
 	b := desktest.NewBrowser(t)
 	d, vin := desktest.Start(t), desktest.VIN(1)

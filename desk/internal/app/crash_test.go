@@ -29,7 +29,7 @@ import (
 	"github.com/milepost-log/milepost/node/web"
 )
 
-var kills = flag.Int("kills", 12, "number of times that TestKillsDuringSaves kills the desk")
+var kills = flag.Int("kills", 12, "number of times that TestKillsDuringSaves_Long kills the desk")
 
 func killCount() int {
 	if testing.Short() {
@@ -163,7 +163,7 @@ func wantUnreadable(t *testing.T, dir string, texts ...string) {
 }
 
 // Two clerks save visits while the desk follows the change feed, and the desk is killed at random moments.
-func TestKillsDuringSaves(t *testing.T) {
+func TestKillsDuringSaves_Long(t *testing.T) {
 	t.Parallel()
 	d := desktest.Start(t)
 	ada := d.Hire("Ada", authz.Reception)

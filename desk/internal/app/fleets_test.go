@@ -222,7 +222,7 @@ func checkPhoneLayout(b *desktest.Browser) {
 	b.Do(chromedp.EmulateViewport(1280, 800))
 }
 
-func TestFleetPagesInBrowser(t *testing.T) {
+func TestFleetPagesInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, s := desktest.NewBrowser(t), startFleet(t)
 	s.importPrices("")

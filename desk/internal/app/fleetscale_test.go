@@ -112,7 +112,7 @@ func checkWorkbook(t testing.TB, user *desktest.User, want fleetTotals) {
 	}
 }
 
-func TestFleetTotalsMatchIndependentSums(t *testing.T) {
+func TestFleetTotalsMatchIndependentSums_Long(t *testing.T) {
 	t.Parallel()
 	user, want := seedFleet(t, 130)
 	user.Desk.Stop() // discards the cache, so that the stored facts are used

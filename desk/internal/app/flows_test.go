@@ -51,7 +51,7 @@ func deliverSurveys(admin *desktest.User, fields ...string) {
 	admin.Desk.Drain()
 }
 
-func TestSurveyHandOverAndWithdrawalInBrowser(t *testing.T) {
+func TestSurveyHandOverAndWithdrawalInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b := desktest.NewBrowser(t)
 	d := desktest.Start(t, startWebhookReceiver(t).allow)

@@ -16,7 +16,7 @@ import (
 )
 
 // Each kind of member uses its forms, and the effect is checked at another member's desk or on the log.
-func TestMembersDailyWork(t *testing.T) {
+func TestMembersDailyWork_Long(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs six desks")
 	}

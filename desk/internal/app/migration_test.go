@@ -154,7 +154,7 @@ func TestFailedMigrationChangesNothing(t *testing.T) {
 	wantFailure("desk_key")
 }
 
-func TestKillsDuringMigration(t *testing.T) {
+func TestKillsDuringMigration_Long(t *testing.T) {
 	t.Parallel()
 	f := unpackReleasedFixture(t)
 	for round := range max(4, killCount()/5) {

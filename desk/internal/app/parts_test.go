@@ -59,7 +59,7 @@ func registerClio(log *desktest.Log, vin string) {
 		`{"make": "Renault", "model": "Clio", "model_year": 2021, "imported": false}`)
 }
 
-func TestPartsOrderInABrowser(t *testing.T) {
+func TestPartsOrderInABrowser_Long(t *testing.T) {
 	t.Parallel()
 	b := caseBrowser{desktest.NewBrowser(t), t}
 	d, vin := desktest.Start(t), desktest.VIN(1)

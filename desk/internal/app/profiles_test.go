@@ -17,7 +17,7 @@ func importFile(user *desktest.User, kind, file string) *desktest.Page {
 	return user.PostFiles("/facts", values, map[string][]byte{"file": []byte(file)})
 }
 
-func TestProfileReviewAndMergeInBrowser(t *testing.T) {
+func TestProfileReviewAndMergeInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b := desktest.NewBrowser(t)
 	d := desktest.Start(t)

@@ -107,7 +107,7 @@ func TestVehiclesAreSortedAcrossPages(t *testing.T) {
 	}
 }
 
-func TestClaimIsAssessedAndStaysListedAfterItsEnd(t *testing.T) {
+func TestClaimIsAssessedAndStaysListedAfterItsEnd_Long(t *testing.T) {
 	t.Parallel()
 	p := startParties(t)
 	p.log.Reading(desktest.Lyon, p.vin, 48_210, 0)

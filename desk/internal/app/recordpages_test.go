@@ -52,7 +52,7 @@ var recordPages = map[string][]string{
 	"/record/outage":            {"outage.declared"},
 }
 
-// TestMembersDailyWork checks that the log accepts each type from the page under /record that is named here.
+// TestMembersDailyWork_Long checks that the log accepts each type from the page under /record that is named here.
 func TestEveryRecordTypeHasAPage(t *testing.T) {
 	pages := map[string]string{}
 	for page, types := range recordPages {

@@ -36,7 +36,7 @@ func wantOnePrintedPage(t *testing.T, b *desktest.Browser, name string) {
 	b.Inspect(name)
 }
 
-func TestWorkReachesTheOtherParties(t *testing.T) {
+func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	t.Parallel()
 	b := caseBrowser{Browser: desktest.NewBrowser(t), t: t}
 	p := startParties(t)
@@ -122,7 +122,7 @@ func TestWorkReachesTheOtherParties(t *testing.T) {
 	wantOnePrintedPage(t, b.Browser, "history-sheet")
 }
 
-func TestFrenchRepairOrderByKeyboardOnAPhone(t *testing.T) {
+func TestFrenchRepairOrderByKeyboardOnAPhone_Long(t *testing.T) {
 	t.Parallel()
 	b := desktest.NewBrowser(t)
 	d, vin := desktest.Start(t), desktest.VIN(1)

@@ -21,7 +21,7 @@ func addSegmentWithCampaign(admin *desktest.User) (segment, campaign string) {
 	return path.Base(page.Path), path.Base(outcomes.Path)
 }
 
-func TestSegmentAndCampaignInBrowser(t *testing.T) {
+func TestSegmentAndCampaignInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b := desktest.NewBrowser(t)
 	d := desktest.Start(t)

@@ -12,7 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 )
 
-func TestFirstAdministratorInBrowser(t *testing.T) {
+func TestFirstAdministratorInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, d := desktest.NewBrowser(t), desktest.Start(t)
 	link, err := d.Auth.InviteAdministrator(t.Context())
@@ -55,7 +55,7 @@ func TestFirstAdministratorInBrowser(t *testing.T) {
 	}
 }
 
-func TestAddAndRemovePasskeyByKeyboard(t *testing.T) {
+func TestAddAndRemovePasskeyByKeyboard_Long(t *testing.T) {
 	t.Parallel()
 	b, d := desktest.NewBrowser(t), desktest.Start(t)
 	bo := inviteUser(t, d.Hire("Ada", authz.Administrator), "Bo", authz.Reader)
@@ -79,7 +79,7 @@ func TestAddAndRemovePasskeyByKeyboard(t *testing.T) {
 	b.See("This passkey is not registered here.")
 }
 
-func TestIdleTabsDoNotKeepEachOtherSignedIn(t *testing.T) {
+func TestIdleTabsDoNotKeepEachOtherSignedIn_Long(t *testing.T) {
 	t.Parallel()
 	first, second, d := desktest.NewBrowser(t), desktest.NewBrowser(t), desktest.Start(t)
 	user := d.Hire("Ada", authz.Reader)
@@ -120,7 +120,7 @@ func TestIdleTabsDoNotKeepEachOtherSignedIn(t *testing.T) {
 }
 
 // The provider is at 127.0.0.1 and the desk at localhost, so the browser applies its cross-site cookie rules.
-func TestSingleSignOnInBrowser(t *testing.T) {
+func TestSingleSignOnInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, provider := desktest.NewBrowser(t), ssotest.Start(t)
 	d := desktest.Start(t, func(cfg *app.Config) {

@@ -14,7 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
 
-func TestOwnerJourneyInBrowser(t *testing.T) {
+func TestOwnerJourneyInBrowser_Long(t *testing.T) {
 	if testing.Short() {
 		t.Skip("uses a browser")
 	}

@@ -39,7 +39,7 @@ func writeAndProve(c *nodetest.Harness, id, vin string, records int) []byte {
 	return file
 }
 
-func TestTwentyNodesBootstrapALog(t *testing.T) {
+func TestTwentyNodesBootstrapALog_Long(t *testing.T) {
 	if testing.Short() {
 		t.Skip("twenty nodes are too slow for a short run")
 	}
@@ -156,7 +156,7 @@ func collect(t *testing.T, g proposal.Gathering) *cluster.Founding {
 	return founding
 }
 
-func TestTwentyFoundersOnSeparateMachines(t *testing.T) {
+func TestTwentyFoundersOnSeparateMachines_Long(t *testing.T) {
 	if testing.Short() {
 		t.Skip("twenty nodes are too slow for a short run")
 	}

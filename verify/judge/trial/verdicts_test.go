@@ -43,7 +43,7 @@ func TestMOTHistoriesGetYes(t *testing.T) {
 }
 
 // Innocent errors rarely get No, and visible fraud rarely gets Yes.
-func TestInjectedPatterns(t *testing.T) {
+func TestInjectedPatterns_Long(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("evaluates thousands of histories")

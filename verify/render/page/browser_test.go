@@ -36,7 +36,7 @@ func run(t *testing.T, path string, args ...string) []byte {
 
 // On a phone the page does not overflow, fetch resources or execute record contents. A surrounding frame takes the
 // measurements, because the page cannot run scripts.
-func TestThePageInABrowser(t *testing.T) {
+func TestThePageInABrowser_Long(t *testing.T) {
 	t.Parallel()
 	path := browsertest.Path(t)
 	pages := map[string]string{"/good": write(t, wholeStory(t)), "/broken": write(t, brokenStory(t))}
@@ -82,7 +82,7 @@ document.querySelector("pre").textContent+="[width "+e.scrollWidth+" of "+f.widt
 }
 
 // On both paper sizes, the buyer's summary fits on the first sheet and each form fills exactly one sheet.
-func TestThePageOnPaper(t *testing.T) {
+func TestThePageOnPaper_Long(t *testing.T) {
 	t.Parallel()
 	path := browsertest.Path(t)
 	dir := t.TempDir()

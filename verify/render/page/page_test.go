@@ -353,10 +353,10 @@ func TestAReportIsTheSameEachTime(t *testing.T) {
 	says(t, read(t, miles).all("body")[0], "~133,595 mi (as entered 215,000 km)", "over time, in mi", "--unit mi")
 }
 
-func TestAReportOfManyRecords(t *testing.T) {
+func TestAReportOfManyRecords_Long(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("-short leaves out five thousand records, which take long with the race detector; make test shows them")
+		t.Skip("-short leaves out five thousand records")
 	}
 	s := newStory(t)
 	day := time.Date(2000, 1, 1, 9, 0, 0, 0, time.UTC)

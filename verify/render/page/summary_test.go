@@ -62,7 +62,7 @@ func withSigners(t *testing.T, in Input) Input {
 	return in
 }
 
-func TestSummaryFitsOnePage(t *testing.T) {
+func TestSummaryFitsOnePage_Long(t *testing.T) {
 	t.Parallel()
 	browser := browsertest.Path(t)
 	for _, lang := range locale.Languages {

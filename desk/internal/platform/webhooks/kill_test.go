@@ -24,14 +24,14 @@ import (
 )
 
 var (
-	senderPath     = flag.String("sender", "", "database of the sender that TestDeliverySurvivesKills starts")
+	senderPath     = flag.String("sender", "", "database of the sender that TestDeliverySurvivesKills_Long starts")
 	senderTarget   = flag.String("target", "", "origin to which that sender may connect")
-	receiverSecret = flag.String("receiver", "", "secret of the receiver that TestDeliverySurvivesKills starts")
+	receiverSecret = flag.String("receiver", "", "secret of the receiver that TestDeliverySurvivesKills_Long starts")
 )
 
 // The receiver reports each event and waits for the test's decision, so every kill interrupts a request. An event
 // counts as received only if the test lets the receiver respond.
-func TestDeliverySurvivesKills(t *testing.T) {
+func TestDeliverySurvivesKills_Long(t *testing.T) {
 	switch {
 	case *senderPath != "":
 		retryDelays = slices.Repeat([]time.Duration{0}, 100)
@@ -101,7 +101,7 @@ type child struct {
 }
 
 func start(t *testing.T, socket *os.File, args ...string) child {
-	command := exec.Command(os.Args[0], append(args, "-test.run=^TestDeliverySurvivesKills$", "-test.timeout=3m")...)
+	command := exec.Command(os.Args[0], append(args, "-test.run=^TestDeliverySurvivesKills_Long$", "-test.timeout=3m")...)
 	command.Stderr, command.ExtraFiles = os.Stderr, []*os.File{socket}
 	input, err := command.StdinPipe()
 	must(t, err)

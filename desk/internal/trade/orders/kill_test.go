@@ -21,9 +21,9 @@ import (
 )
 
 var (
-	kills     = flag.Int("kills", 6, "number of times that TestTradingSurvivesKills kills its process")
-	killSeed  = flag.Uint64("seed", 1, "seed of TestTradingSurvivesKills")
-	childPath = flag.String("child", "", "database of the process that TestTradingSurvivesKills starts")
+	kills     = flag.Int("kills", 6, "number of times that TestTradingSurvivesKills_Long kills its process")
+	killSeed  = flag.Uint64("seed", 1, "seed of TestTradingSurvivesKills_Long")
+	childPath = flag.String("child", "", "database of the process that TestTradingSurvivesKills_Long starts")
 )
 
 const traders = 6
@@ -36,7 +36,7 @@ func openFixture(t *testing.T, path string) fixture {
 	return attach(t, db)
 }
 
-func TestTradingSurvivesKills(t *testing.T) {
+func TestTradingSurvivesKills_Long(t *testing.T) {
 	if *childPath != "" {
 		openFixture(t, *childPath).trade(*killSeed)
 	}
@@ -72,7 +72,7 @@ func TestTradingSurvivesKills(t *testing.T) {
 
 // runUntilKilled returns the orders that a trading process reported before it was killed, by key.
 func runUntilKilled(f fixture, path string, random *rand.Rand) map[string]int64 {
-	child := exec.CommandContext(f.ctx, os.Args[0], "-test.run=^TestTradingSurvivesKills$",
+	child := exec.CommandContext(f.ctx, os.Args[0], "-test.run=^TestTradingSurvivesKills_Long$",
 		"-child="+path, fmt.Sprint("-seed=", random.Uint64()))
 	child.Stderr = os.Stderr
 	output, err := child.StdoutPipe()

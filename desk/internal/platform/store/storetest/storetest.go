@@ -2,12 +2,33 @@
 package storetest
 
 import (
+	"context"
+	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
+
+// emptyDatabase returns the file of a migrated database. Copying it is much cheaper than migrating for every test.
+var emptyDatabase = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "storetest-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, store.FileName)
+	db, err := store.Open(context.Background(), store.Config{Path: path})
+	if err != nil {
+		return nil, err
+	}
+	if err := db.Close(); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
 
 // Open returns an empty database that is closed when the test ends.
 func Open(t testing.TB) *store.DB { return OpenWithClock(t, time.Now) }
@@ -15,7 +36,15 @@ func Open(t testing.TB) *store.DB { return OpenWithClock(t, time.Now) }
 // OpenWithClock is like Open with the given clock.
 func OpenWithClock(t testing.TB, now func() time.Time) *store.DB {
 	t.Helper()
-	db, err := store.Open(t.Context(), store.Config{Path: filepath.Join(t.TempDir(), store.FileName), Now: now})
+	path := filepath.Join(t.TempDir(), store.FileName)
+	empty, err := emptyDatabase()
+	if err == nil {
+		err = os.WriteFile(path, empty, 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	db, err := store.Open(t.Context(), store.Config{Path: path, Now: now})
 	if err != nil {
 		t.Fatal(err)
 	}
