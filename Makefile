@@ -98,7 +98,7 @@ torture: ## inject faults into NODES processes for DURATION (with SEED), and che
 	@$(GO) test ./node/torture -run '^TestTorture_Long$$' -v -count 1 -timeout 0 -args -torture.duration $(DURATION) -torture.seed $(SEED) -torture.nodes $(NODES)
 
 fleet: ## run the full fleet scenario: 250 vehicles, 40,000 records
-	@$(GO) test ./cmd/milepost -run TestFleetStory -whole-fleet -v -timeout 20m
+	@$(GO) test ./cmd/milepost -run TestFleetStory_Long -whole-fleet -v -timeout 20m
 
 hostile: ## send REQUESTS (100000) invalid requests at 1,000/s (with SEED); fail if valid throughput halves
 	@MILEPOST_TEST_HOSTILE=$(or $(REQUESTS),100000) MILEPOST_TEST_SEED=$(SEED) $(GO) test -run '^TestHostile_Long$$' -count 1 -v -timeout 2h ./node

@@ -38,7 +38,7 @@ func ofKind(kind string, wrote bool) string {
 
 // For every vehicle record type, the API shows each kind of member and each grantee exactly its read classes, both
 // for single records and for whole histories. Case rules are disabled.
-func TestEveryTypeForEveryKindOfMember(t *testing.T) {
+func TestEveryTypeForEveryKindOfMember_Long(t *testing.T) {
 	t.Parallel()
 	var more strings.Builder
 	for _, m := range memberKinds {

@@ -27,7 +27,7 @@ import (
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
-var wholeFleet = flag.Bool("whole-fleet", false, "use all 250 vehicles (40,000 records) in TestFleetStory")
+var wholeFleet = flag.Bool("whole-fleet", false, "use all 250 vehicles (40,000 records) in TestFleetStory_Long")
 
 // workOrder is a row of the sample, see testdata/fleet/README.md.
 type workOrder struct {
@@ -122,7 +122,7 @@ func completed(t *testing.T, o workOrder) time.Time {
 // A workshop imports sixteen years of work orders, and its fleet client reads them through contract grants. The
 // cost, downtime and component tables must match independently computed totals. The test uses every 25th vehicle, or
 // all 250 with -whole-fleet.
-func TestFleetStory(t *testing.T) {
+func TestFleetStory_Long(t *testing.T) {
 	t.Parallel()
 	orders := workOrders(t)
 	names := slices.Sorted(maps.Keys(sumsOf(t, orders, func(o workOrder) string { return o.vehicle })))

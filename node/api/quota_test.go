@@ -14,7 +14,7 @@ import (
 
 // A dealer cannot hide its records by growing a history beyond the size of a proof file. Other members can still
 // write, and the file verifies.
-func TestQuotaLimitsHistoryGrowth(t *testing.T) {
+func TestQuotaLimitsHistoryGrowth_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	car := nodetest.NewVIN()

@@ -14,7 +14,7 @@ import (
 )
 
 // Every figure is measured and the JSON has the expected fields. The test does not depend on the machine's speed.
-func TestFigures(t *testing.T) {
+func TestFigures_Long(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "new")
 	f, err := bench.Run(t.Context(), bench.Config{Dir: dir, Seconds: 0.1, Inflight: []int{1, 8}, Grow: []int{400, 1000}})

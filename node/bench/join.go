@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -32,22 +33,12 @@ func (g *growing) join(ctx context.Context, out *Growth) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Hour)
 	defer cancel()
-	// The response arrives once the new node has cosigned the checkpoint that covers its registration.
-	answered := make(chan error, 1)
-	go func() {
-		for {
-			_, err := g.node().Submit(ctx, note)
-			if err == nil || ctx.Err() != nil {
-				answered <- err
-				return
-			}
-		}
-	}()
+	// The new policy needs the new node's cosignature, so the log accepts the registration only while that node runs.
 	start, before := time.Now(), g.moved.Load()
 	if err := g.cluster.Run(joiner); err != nil {
 		return err
 	}
-	if err := <-answered; err != nil {
+	if err := g.register(ctx, note); err != nil {
 		return fmt.Errorf("add a node: %w", err)
 	}
 	if err := g.same(ctx); err != nil {
@@ -65,6 +56,20 @@ func (g *growing) join(ctx context.Context, out *Growth) error {
 	}
 	out.JoinRestart = round(time.Since(start).Seconds())
 	return nil
+}
+
+// register submits the new node's registration. It returns once that node has cosigned the checkpoint that covers it.
+func (g *growing) register(ctx context.Context, note []byte) error {
+	for {
+		response, err := g.node().Submit(ctx, note)
+		switch {
+		case err == nil && response.Records[0].Error != nil:
+			refusal := response.Records[0].Error
+			return fault.New(refusal.Code, "", refusal.Error)
+		case err == nil || ctx.Err() != nil:
+			return err
+		}
+	}
 }
 
 // same waits until both nodes have published their whole trees at the same size.

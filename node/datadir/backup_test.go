@@ -28,7 +28,7 @@ import (
 
 // Backups taken during writes are consistent. A new node restored from one catches up with every acknowledged
 // record.
-func TestBackupUnderLoad(t *testing.T) {
+func TestBackupUnderLoad_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)
@@ -162,7 +162,7 @@ func TestBackupIsForTheNodeItself(t *testing.T) {
 }
 
 // Restore refuses any altered backup and leaves nothing behind, even if the manifest was altered to match.
-func TestDamagedBackups(t *testing.T) {
+func TestDamagedBackups_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	b := nodetest.NewBoard(c)

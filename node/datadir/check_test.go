@@ -110,7 +110,7 @@ func TestCheckNamesDamage(t *testing.T) {
 
 // Check detects any flipped bit in the three databases unless the bit is unused. It never panics, hangs or fails to
 // run.
-func TestCheckFindsFlippedBits(t *testing.T) {
+func TestCheckFindsFlippedBits_Long(t *testing.T) {
 	t.Parallel()
 	c := nodetest.Start(t, nil)
 	dir, _, _ := stoppedNode(t, c)

@@ -96,6 +96,11 @@ func NewWith(t testing.TB, cfg embed.Config, change func(id string, c *node.Conf
 	c.Cluster, err = embed.New(cfg)
 	Must(t, err)
 	t.Cleanup(func() {
+		for id, n := range c.Nodes {
+			if err := n.Err(); err != nil && t.Failed() {
+				t.Logf("node %s had stopped: %v", id, err)
+			}
+		}
 		c.Stop()
 		if t.Failed() && os.Getenv("MILEPOST_TEST_LOG") != "" {
 			c.Logs.Range(func(id, book any) bool { t.Logf("log of %s:\n%s", id, book.(*LogBuffer)); return true })

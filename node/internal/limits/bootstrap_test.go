@@ -163,7 +163,7 @@ func TestTwentyFoundersOnSeparateMachines_Long(t *testing.T) {
 	collect(t, proposal.Gathering{Cluster: newCluster(t, 20)})
 }
 
-func TestRecoveryIntoMoreNodesThanAGenesisHolds(t *testing.T) {
+func TestRecoveryIntoMoreNodesThanAGenesisHolds_Long(t *testing.T) {
 	previous, vin := nodetest.Start(t, nil), nodetest.VIN(1)
 	writeAndProve(previous, "lyon", vin, 1)
 	previous.Stop()
