@@ -18,8 +18,8 @@ type cheat struct {
 	opt  func(*verify.Options)
 }
 
-// TestNobodyCanCheat applies each forgery to a valid file, and checks that the result is rejected.
-func TestNobodyCanCheat(t *testing.T) {
+// TestNobodyCanCheat_Long applies each forgery to a valid file, and checks that the result is rejected.
+func TestNobodyCanCheat_Long(t *testing.T) {
 	t.Parallel()
 	honestFile := newWorld(t).file(vinA).Bytes()
 	accepted(t, honestFile, newWorld(t).options())

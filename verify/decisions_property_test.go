@@ -148,7 +148,7 @@ func (c *contest) submit(t *rapid.T, i int) {
 }
 
 // Whatever a member writes, each decision about it applies exactly once, and the verifier agrees.
-func TestEveryDecisionAppliesExactlyOnce(t *testing.T) {
+func TestEveryDecisionAppliesExactlyOnce_Long(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		c := &contest{asked: atLevel(t, verify.FeatureLevel), uses: map[string]string{}}

@@ -18,7 +18,7 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-var logs = flag.Int("logs", 3, "how many random logs TestEveryHonestFileVerifies writes")
+var logs = flag.Int("logs", 3, "how many random logs TestEveryHonestFileVerifies_Long writes")
 
 // keeper builds a seeded random log and accepts the same records as a node.
 type keeper struct {
@@ -256,7 +256,7 @@ func randomLog(t testing.TB, seed uint64, records int) *keeper {
 // Every file from an honest log verifies, whichever histories it includes and whichever records it withholds.
 //
 //	go test ./verify -run Honest -logs 100
-func TestEveryHonestFileVerifies(t *testing.T) {
+func TestEveryHonestFileVerifies_Long(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(*logs) {
 		k := randomLog(t, seed, 60)
@@ -289,7 +289,7 @@ func TestEveryHonestFileVerifies(t *testing.T) {
 }
 
 // An altered file is either rejected or yields the same records and verdicts.
-func TestAlteredFilesCannotChangeResults(t *testing.T) {
+func TestAlteredFilesCannotChangeResults_Long(t *testing.T) {
 	t.Parallel()
 	k := randomLog(t, 100, 40)
 	opt := k.options()

@@ -201,7 +201,7 @@ func (s *story) consistent() {
 }
 
 // After every record, the decoded state equals the replayed state and satisfies the invariants.
-func TestStoredStateMatchesReplay(t *testing.T) {
+func TestStoredStateMatchesReplay_Long(t *testing.T) {
 	t.Parallel()
 	taken := map[string]int{}
 	known := map[string]bool{} // cache of verified signatures
