@@ -77,6 +77,9 @@ func TestBootstrapRecordsAreRetried(t *testing.T) {
 			return nil
 		}})
 	})
+	if count := proposals.Load(); count < 2 {
+		t.Fatalf("the log was bootstrapped with %d proposals, so none failed and was retried", count)
+	}
 	c.Ack("turin", c.Reading(nodetest.NewVIN(), 50_000))
 	c.WaitAgreed()
 }
