@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -34,9 +35,9 @@ func createInvitation(admin *desktest.User, name string, role authz.Role) string
 func acceptInvitation(t *testing.T, visitor *desktest.User, path, name string) invitedUser {
 	t.Helper()
 	page := visitor.Get(path)
-	u := invitedUser{User: visitor, t: t, email: name + "@garage.example", secret: page.Find(`id="secret">(\w+)`)}
+	u := invitedUser{User: visitor, t: t, email: name + "@garage.example", secret: page.Find(`\b[A-Z2-7]{32}\b`)}
 	u.Post("/join", page.Form("code", "name", name, "email", u.email, "password", invitedPassword, "once", u.nextCode())).
-		Shows("Sign out")
+		Shows(msg("layout.sign_out"))
 	return u
 }
 
@@ -66,12 +67,12 @@ func TestSessionTimeoutAndSignOut(t *testing.T) {
 	// These are all the requests that an idle tab makes. None of them counts as activity.
 	d.Cluster.Advance(auth.IdleTimeout - 2*time.Minute)
 	bo.Get("/session").Lacks(`"idle":0`)
-	bo.Get("/signin?ended=1&next=/cars").Shows("You are signed in")
+	bo.Get("/signin?ended=1&next=/cars").Shows(msg("signin.done"))
 	bo.Try("/favicon.ico")
 	d.Cluster.Advance(2 * time.Minute)
 	bo.Get("/session").Shows(`"idle":0`)
 
-	signInPage := bo.Post("/visit", visit).Shows("You were signed out", "continue where you left off")
+	signInPage := bo.Post("/visit", visit).Shows(msg("signin.ended"), msg("signin.draft"))
 	if draft := bo.submitSignIn(signInPage).Form("vin"); draft.Get("km") != "84,210" || draft.Get("work0") != "Brakes" {
 		t.Errorf("draft after signing in again = %v", draft)
 	}
@@ -79,20 +80,21 @@ func TestSessionTimeoutAndSignOut(t *testing.T) {
 	cookies := bo.Client.Jar.Cookies(d.URL)
 	bo.Post("/signout", nil)
 	bo.Client.Jar.SetCookies(d.URL, cookies)
-	bo.Get("/cars").Lacks("Sign out")
+	bo.Get("/cars").Lacks(msg("layout.sign_out"))
 }
 
 func TestManagingAccounts(t *testing.T) {
 	t.Parallel()
 	d := desktest.Start(t)
 	ada := d.Hire("Ada", authz.Administrator)
-	ada.Get("/people").Shows("only one administrator")
+	ada.Get("/people").Shows(msg("people.sole_administrator"))
 	leaver := inviteUser(t, ada, "Leaver", authz.Administrator)
 	ada.Post("/people/2", desktest.Set(nil, "act", "close")).
-		WantStatus(http.StatusUnprocessableEntity).Shows("at least two administrators")
+		WantStatus(http.StatusUnprocessableEntity).Shows(msg("auth.administrators"))
 	for _, path := range []string{"/people/2", "/people/invite"} {
 		page := ada.Post(path, desktest.Set(nil, "name", "Cus", "role", "customer", "limit", "a lot", "cars", "VF1")).
-			WantStatus(http.StatusUnprocessableEntity).Shows("Enter an amount", "not a valid VIN")
+			WantStatus(http.StatusUnprocessableEntity).
+			Shows(msg("form.invalid_amount"), msg("auth.vehicles.invalid", "text", "VF1"))
 		if form := page.Form("limit"); form.Get("limit") != "a lot" || form.Get("cars") != "VF1" {
 			t.Errorf("%s lost the input: %v", path, form)
 		}
@@ -100,15 +102,18 @@ func TestManagingAccounts(t *testing.T) {
 
 	cy := inviteUser(t, ada, "Cy", authz.Administrator)
 	retained := createInvitation(leaver.User, "Trainee", authz.Administrator)
-	ada.Get("/people").Shows("Trainee", "Key not registered")
+	ada.Get("/people").Shows("Trainee", msg("people.state.no_key"))
 	ada.Post("/people/2", desktest.Set(nil, "act", "close")).WantStatus(http.StatusOK).Lacks("Leaver", "Trainee")
 	leaver.submitSignIn(leaver.Get("/people")).WantStatus(http.StatusUnauthorized)
 	leaver.Try(retained).WantStatus(http.StatusNotFound)
-	ada.Get("/activity").Shows("Closed an account Closed account 2 Ada").Lacks("Leaver")
+	ada.Get("/activity").Lacks("Leaver").
+		Row(msg("audit.account.closed"), msg("activity.closed_account", "number", "2")).Cell(msg("activity.actor")).
+		Shows("Ada")
 
 	link := ada.Post("/people/3", desktest.Set(nil, "act", "again")).Find(`/join\?code=[\w-]+`)
 	cy.submitSignIn(cy.Get("/people")).WantStatus(http.StatusUnauthorized)
-	acceptInvitation(t, cy.User, link, "Cy").Get("/people").Shows("cy@garage.example Administrator 3")
+	acceptInvitation(t, cy.User, link, "Cy").Get("/people").
+		Row("cy@garage.example", msg("role.administrator")).Cell(msg("people.number")).ShowsExactly("3")
 }
 
 func TestLanguageChoice(t *testing.T) {
@@ -116,18 +121,18 @@ func TestLanguageChoice(t *testing.T) {
 	d := desktest.Start(t)
 	ada := d.Hire("Ada", authz.Administrator)
 	ada.Header.Set("Accept-Language", "it-CH")
-	ada.Post("/people/1", ada.Get("/people/1").Shows("Limite di approvazione").Form("limit", "limit", "1.500,5"))
+	ada.Post("/people/1", ada.Get("/people/1").WantLanguage(i18n.Italian).Form("limit", "limit", "1.500,5"))
 	ada.Post("/language", desktest.Set(nil, "language", "xx")).WantStatus(http.StatusUnprocessableEntity)
-	german := ada.Post("/language", ada.Get("/people/1").Form("back", "language", "de")).Shows("Freigabelimit")
-	if limit := german.Form("limit").Get("limit"); limit != "1.500,50 EUR" {
+	german := ada.Post("/language", ada.Get("/people/1").Form("back", "language", "de")).WantLanguage(i18n.German)
+	if limit := german.Field(msg("people.limit")).Attr("value"); limit != "1.500,50 EUR" {
 		t.Errorf("limit = %q", limit)
 	}
-	ada.Post("/signout", nil).Shows("Anmelden")
+	ada.Post("/signout", nil).WantLanguage(i18n.German).Shows(msg("signin.title"))
 
 	otherBrowser := d.Visitor()
 	otherBrowser.Principal = ada.Principal
 	otherBrowser.SignIn()
-	otherBrowser.Get("/account").Shows("Ihr Konto")
+	otherBrowser.Get("/account").WantLanguage(i18n.German).Shows(msg("profile.title"))
 }
 
 func TestRestoredDeskDefersToTheLog(t *testing.T) {
@@ -151,7 +156,7 @@ func TestRestoredDeskDefersToTheLog(t *testing.T) {
 	desktest.Must(t, app.Restore(t.Context(), d.Config.Dir, backupDir, key.Seed))
 	d.Start()
 
-	leaver.submitSignIn(leaver.Get("/")).WantStatus(http.StatusUnauthorized).Shows("key has been revoked")
+	leaver.submitSignIn(leaver.Get("/")).WantStatus(http.StatusUnauthorized).Shows(msg("auth.key_revoked"))
 	if page := ada.Get("/"); !strings.HasPrefix(page.Path, "/signin") {
 		t.Error("a session survived the restore")
 	}

@@ -62,16 +62,16 @@ func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	message := rival.Get("/tickets").Form("do=message", "subject", "<i>Late</i>", "body", "Where is it?")
 	rival.Post("/tickets/"+ids["ticket"], message).WantStatus(http.StatusNotFound)
 	rival.PostFiles("/tickets", message, map[string][]byte{"file": []byte("<html>")}).
-		WantStatus(http.StatusUnprocessableEntity).Shows("Where is it?", "There are none.")
+		WantStatus(http.StatusUnprocessableEntity).Shows("Where is it?", msg("billing.none"))
 	own := rival.Post("/tickets", message).Shows("<i>Late</i>").Path
 	if again := rival.Post("/tickets", message).Path; again != own {
 		t.Errorf("submitting twice opened %s and %s", own, again)
 	}
-	rival.Post("/tickets", desktest.Set(message, "body", "Changed")).Shows("Another version", "Changed")
+	rival.Post("/tickets", desktest.Set(message, "body", "Changed")).Shows(msg("billing.conflict"), verbatim("Changed"))
 	rival.Try(own + "/files/" + ids["ticketfile"]).WantStatus(http.StatusNotFound)
 
 	desktest.Must(t, d.Customers.Erase(t.Context(), ada.Principal, company))
-	ada.Get("/tickets").Lacks("Odile").Shows("Late")
+	ada.Get("/tickets").Lacks("Odile").Shows(verbatim("Late"))
 	if files := storetest.Value[int](t, d.DB, `SELECT count(*) FROM attachment_chunks`); files != 0 {
 		t.Errorf("%d files outlived the erasure", files)
 	}
@@ -88,20 +88,25 @@ func TestRepairOrderIsInvoicedPaidAndCredited_Long(t *testing.T) {
 	}
 	visit := ada.CheckIn(vin, "84210", "order", "OR-7", "vat", "20", "work0", "Timing belt", "price0", "500",
 		"work1", "Water pump", "price1", "90", "pay1", "warranty", "customer", "A driver")
-	repair := visit.Find(`href="([^"]*/invoice)"`)
+	repair := visit.URL(`.*/invoice$`)
 
-	ada.Get(repair).Shows("seller’s details are missing")
+	ada.Get(repair).Shows(msg("billing.no_seller"))
 	send("/billing", "seller", "street", "1 rue Exemple", "city", "Lyon", "country", "fr",
 		"vat_id", "FR 00 123456789", "currency", "eur", "rate", "8,1 %").WantStatus(http.StatusOK)
-	ada.Get(repair).Shows("billing details are missing")
-	send(statement, "terms", "street", "2 quai Exemple", "city", "Lyon", "limit", "a lot").Shows("Enter an amount")
-	send(statement, "terms", "street", "2 quai Exemple", "city", "Lyon", "limit", "700").Shows("limit 700.00 EUR")
+	ada.Get(repair).Shows(msg("billing.no_terms"))
+	send(statement, "terms", "street", "2 quai Exemple", "city", "Lyon", "limit", "a lot").
+		Shows(msg("billing.bad_amount"))
+	send(statement, "terms", "street", "2 quai Exemple", "city", "Lyon", "limit", "700").
+		Labelled(msg("billing.limit")).Shows("700.00 EUR")
 
-	invoice := send(repair, "invoice").Shows("VAT 20% 100.00 EUR", "600.00 EUR due", vin).Lacks("Water pump").Path
+	issued := send(repair, "invoice").Shows(msg("billing.due", "amount", "600.00 EUR"), vin).Lacks("Water pump")
+	issued.Labelled(msg("billing.vat", "rate", "20")).Shows("100.00 EUR")
+	invoice := issued.Path
 	if again := ada.Post(repair, nil).Path; again != invoice {
 		t.Errorf("the order was invoiced as %s and %s", invoice, again)
 	}
-	financier.Get("/").Shows("Only 100.00 EUR of the spending limit", "600.00 EUR is available")
+	financier.Get("/").Shows(msg("billing.near_limit", "available", "100.00 EUR"),
+		msg("billing.issued", "amount", "600.00 EUR"))
 	t.Run("PDF", func(t *testing.T) {
 		command := exec.Command("pdftotext", "-", "-")
 		if command.Err != nil {
@@ -118,15 +123,15 @@ func TestRepairOrderIsInvoicedPaidAndCredited_Long(t *testing.T) {
 
 	payment := ada.Get(invoice).Form("do=payment", "amount", "100")
 	ada.Post(invoice, payment)
-	ada.Post(invoice, payment).Shows("500.00 EUR due")
+	ada.Post(invoice, payment).Shows(msg("billing.due", "amount", "500.00 EUR"))
 	file := fmt.Appendf(nil, "date,amount,reference,customer\n2020-01-02,500,T1,%d\n", company)
 	ada.PostFiles("/billing", desktest.Set(nil, "do", "import"), map[string][]byte{"file": file}).
-		Shows("Payments added: 1", "Settled")
-	send(invoice, "credit", "reason", "Wrong address").Shows("Credit note CN-", "Wrong address")
-	financier.Get("/billing").Shows("Balance due -600.00 EUR")
-	send(repair, "invoice").Shows("-00002", "Settled")
+		Shows(msg("billing.imported", "added", "1"), msg("billing.settled"))
+	send(invoice, "credit", "reason", "Wrong address").Shows(msg("billing.title.credit"), "CN-", "Wrong address")
+	financier.Get("/billing").Labelled(msg("billing.balance")).Shows("-600.00 EUR")
+	send(repair, "invoice").Shows("-00002", msg("billing.settled"))
 
-	article := ada.Get("/help").Find(`href="(/help/[^"]+)"`)
+	article := ada.Get("/help").URL(`^/help/.+`)
 	send(article, "article", "title", "Depot hours", "body", "Open on <b>Saturdays</b>.")
 	financier.Get("/help?q=saturday").Shows("Open on <b>Saturdays</b>.")
 	send(article, "delete").Lacks("Depot hours")
@@ -139,18 +144,18 @@ func TestRepairOrderIsInvoicedPaidAndCredited_Long(t *testing.T) {
 		b.Open("/help")
 		b.Inspect("billing-help")
 		b.Open("/tickets")
-		b.Click("main summary")
+		b.Click(b.Button(msg("ticket.new")))
 		b.Fill("#message-subject", "Two invoices")
 		b.Fill("#message-body", "Which invoice applies?")
 		b.Upload("#message-file", "screen.jpg", desktest.JPEG(t, 8, 8))
-		b.Click("main button.main")
-		b.See("Download the attachment")
-		send("/tickets/1", "message", "body", "The second.").Shows("Answered")
-		financier.Get("/").Shows("“Two invoices” has a reply")
+		b.Click(b.Button(msg("ticket.send")))
+		b.See(msg("ticket.download"))
+		send("/tickets/1", "message", "body", "The second.").Shows(msg("ticket.answered"))
+		financier.Get("/").Shows(msg("ticket.replied", "subject", "Two invoices"))
 		b.As(ada)
 		for name, target := range map[string]string{
 			"ticket": "/tickets/1", "accounts": "/billing", "invoice": invoice,
-			"receipt": ada.Get(invoice).Find(`/receipts/\d+`),
+			"receipt": ada.Get(invoice).URL(`/receipts/\d+`),
 		} {
 			b.Open(target)
 			b.Inspect("billing-" + name)

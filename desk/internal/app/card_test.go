@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/record"
@@ -21,7 +21,7 @@ func TestCard(t *testing.T) {
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	log, clerk, card := d.Cluster, d.Hire("Ada", authz.Reception), "/cars/"+vin
 	log.Reading(desktest.Turin, vin, 60_120, 400)
-	clerk.Try(card).Shows("history is not available here").Lacks("60,120")
+	clerk.Try(card).Shows(msg("vehicle.unknown")).Lacks("60,120")
 	clerk.CheckIn(vin, "84,210", "work0", "Yearly service", "price0", "312.40")
 
 	recall := log.Enter(desktest.Manufacturer, "recall.published/1", "", `{"affected":1,"campaign":"26V-014",
@@ -38,28 +38,34 @@ func TestCard(t *testing.T) {
 	_, err := log.As("insurer.example/mutual").Proof(t.Context(), record.VehicleSubject(vin)) // as an auditor
 	desktest.Must(t, err)
 
-	clerk.WaitFor(card, "Mutual Insurance (example) last read it on").Shows(
-		"Open recalls 1 26V-014", "Warranty powertrain Until 1 January 2099", "Next service 4 May 2099 or 100,000 km",
-		"Inspection valid until 3 May 2098", "Minor defect: worn tyre (5.2.3)", "4.5 × 5W30")
-	clerk.Get("/visit?vin="+vin).Shows("26V-014", "engine, gearbox", "4 May 2099", "3 May 2098")
+	page := clerk.WaitFor(card, msg("readers.read", "member", "Mutual Insurance (example)")).
+		Shows(msg("locale:defect.minor", "defect", "worn tyre (5.2.3)"), "4.5 × 5W30")
+	page.Labelled(msg("vehicle.recalls")).ShowsExactly("1", "26V-014")
+	page.Labelled(msg("vehicle.warranty")).
+		Shows(msg("component.powertrain"), msg("vehicle.until", "limit", "1 January 2099"))
+	page.Labelled(msg("vehicle.next_service")).Shows(msg("list.or", "first", "4 May 2099", "last", "100,000 km"))
+	page.Labelled(msg("vehicle.inspection.valid")).Shows("3 May 2098")
+	clerk.Get("/visit?vin="+vin).Shows("26V-014", msg("component.engine")+", "+msg("component.gearbox"), "4 May 2099",
+		"3 May 2098")
 	for _, test := range []struct{ filter, value, shown, hidden string }{
-		{"kind", "inspection.", "worn tyre", "Yearly service"},
-		{"who", "Officina di Torino (example)", "60,120 km", "Yearly service"},
-		{"year", log.Now().UTC().AddDate(0, 0, -400).Format("2006"), "60,120 km", "Yearly service"},
+		{"kind", "inspection.", "worn tyre", verbatim("Yearly service")},
+		{"who", "Officina di Torino (example)", "60,120 km", verbatim("Yearly service")},
+		{"year", log.Now().UTC().AddDate(0, 0, -400).Format("2006"), "60,120 km", verbatim("Yearly service")},
 		{"cost", "100", "312.40 EUR", "60,120 km"},
 	} {
-		page := clerk.Get(card + "?" + test.filter + "=" + url.QueryEscape(test.value))
-		_, page.HTML, _ = strings.Cut(page.HTML, `<ol class="log"`)
-		page.Shows(test.shown).Lacks(test.hidden)
+		clerk.Get(card + "?" + test.filter + "=" + url.QueryEscape(test.value)).
+			Section(msg("history.title")).Shows(test.shown).Lacks(test.hidden)
 	}
 	mechanic := d.Hire("Wes", authz.Workshop)
-	mechanic.Get(card).Shows("Yearly service").Lacks("312.40")
-	mechanic.Get(card + "?cost=300").Lacks("Yearly service") // the filter must not reveal the price either
+	mechanic.Get(card).Shows(verbatim("Yearly service")).Lacks("312.40")
+	mechanic.Get(card + "?cost=300").Lacks(verbatim("Yearly service")) // the filter must not reveal the price either
 	if report := log.Verify(vin, []byte(clerk.Get(card+"/proof").HTML)); !report.Verified {
 		t.Errorf("the proof file does not verify: %v", report.Failure)
 	}
 	clerk.Header.Set("Accept-Language", "de")
-	clerk.Get(card).Shows("4. Mai 2099 oder 100.000 km", "312,40 EUR", "4,5 × 5W30", "60.120 km").Lacks("60,120", " the ")
+	clerk.Get(card).WantLanguage(i18n.German).
+		Shows(msg("list.or", "first", "4. Mai 2099", "last", "100.000 km"), "312,40 EUR", "4,5 × 5W30", "60.120 km").
+		Lacks("60,120")
 }
 
 func TestLongHistoryOfAClassicVehicle(t *testing.T) {
@@ -69,7 +75,12 @@ func TestLongHistoryOfAClassicVehicle(t *testing.T) {
 		d.Cluster.Reading(desktest.Lyon, "short/AB12345", 10_000+50*int64(i), count-i)
 	}
 	d.Sync()
-	got := followPages(d.Hire("Ada", authz.Reception), "/cars?q=b1234", `<b class="num">([^<]+)`)
+	got := followPages(d.Hire("Ada", authz.Reception), "/cars?q=b1234", func(page *desktest.Page) (mileages []string) {
+		for _, row := range page.Section(msg("history.title")).Rows() {
+			mileages = append(mileages, row.Find(`[\d,]+ km`))
+		}
+		return mileages
+	})
 	if slices.Reverse(got); !slices.IsSorted(got) || len(got) != count || len(slices.Compact(got)) != count {
 		t.Errorf("the pages list %v", got)
 	}
@@ -81,15 +92,15 @@ func TestBuyersLink(t *testing.T) {
 	clerk, card, subject := d.Hire("Ada", authz.Reception), "/cars/"+vin, record.VehicleSubject(vin)
 	clerk.CheckIn(vin, "84,210")
 	clerk.Post(card+"/share", url.Values{"paper": {"hearsay"}}).
-		WantStatus(http.StatusUnprocessableEntity).Shows("Check a document that proves ownership")
+		WantStatus(http.StatusUnprocessableEntity).Shows(msg("share.proof.missing"))
 	holder := buyersClient(t, clerk, vin)
 	if file, err := holder.Proof(t.Context(), subject); err != nil || !d.Cluster.Verify(vin, file).Verified {
 		t.Errorf("the link yields no valid proof: %v", err)
 	}
 	d.Model.Invalidate(vin)
-	grant := clerk.WaitFor(card, "Last used on").Find(`name="grant" value="(\w+)"`)
+	grant := clerk.WaitFor(card, msg("readers.used")).Button(msg("readers.revoke")).Attr("value")
 	clerk.Post(card+"/stop", url.Values{"grant": {"nonsense"}}).WantStatus(http.StatusUnprocessableEntity)
-	clerk.Post(card+"/stop", url.Values{"grant": {grant}}).WantStatus(http.StatusOK).Lacks("Anyone with the link")
+	clerk.Post(card+"/stop", url.Values{"grant": {grant}}).WantStatus(http.StatusOK).Lacks(msg("readers.link"))
 	if _, err := holder.Proof(t.Context(), subject); !logclient.IsForbidden(err) {
 		t.Errorf("after the revocation the link yields %v", err)
 	}
@@ -104,13 +115,12 @@ func TestAccessEndsWithASale(t *testing.T) {
 		clerk.Attach(values, desktest.PDF("Invoice for "+name))
 		clerk.SaveVisit(values)
 		d.Drain()
-		return documentLink(clerk.Get(card), "Document")
+		return documentLink(clerk.Get(card), msg("document.kind.document"))
 	}
 	seller, sellersInvoice := addOwner(d, vin), visit("Odile Exemple", "84,210")
 	d.Cluster.Enter(desktest.Lyon, "ownership.changed/1", vin, `{"kind":"stolen"}`) // not a change of owner
-	summary := clerk.Get(card).Find(`(?s)class="answer bad"(.*)class="tiles"`)
-	if count := strings.Count(summary, "stolen"); count != 1 {
-		t.Errorf("the card states the theft %d times, want once: %s", count, summary)
+	if page := clerk.Get(card); page.Count(msg("locale:stolen")) != 1 {
+		t.Errorf("the card does not state the theft exactly once: %s", page.Text())
 	}
 	seller.Get(sellersInvoice).Shows("Odile")
 	seller.Get("/cars").Shows(vin)
@@ -123,15 +133,15 @@ func TestAccessEndsWithASale(t *testing.T) {
 	for _, path := range []string{"/cars", card, "/visit?vin=" + vin} {
 		clerk.Get(path).Lacks("Odile")
 	}
-	clerk.Get("/cars?q=odile").Shows(vin, "has changed owner")
+	clerk.Get("/cars?q=odile").Shows(vin, msg("vehicle.sold"))
 
 	purchaser, purchasersInvoice := addOwner(d, vin), visit("Marc Modele", "84,230")
 	purchaser.Get(card).Shows("84,210", "84,230").Lacks("Odile", sellersInvoice)
 	purchaser.Get(purchasersInvoice).Shows("Marc")
 	purchaser.Try(sellersInvoice).WantStatus(http.StatusForbidden)
-	purchaser.Get("/cars?q=exemple").Shows("Nothing matches")
+	purchaser.Get("/cars?q=exemple").Shows(msg("search.no_match"))
 	for _, path := range []string{card, card + "/proof", card + "/report", purchasersInvoice, "/cars?q=" + vin} {
-		seller.Try(path).WantStatus(http.StatusForbidden).Shows("has changed owner")
+		seller.Try(path).WantStatus(http.StatusForbidden).Shows(msg("vehicle.sold"))
 	}
 	seller.Get("/cars").Lacks(vin)
 }

@@ -52,8 +52,9 @@ func (b caseBrowser) send(action, expected string, fields ...string) string {
 		}
 	}
 	b.Eval(`window.beforeSubmit = true`)
-	b.Click(within + ".main")
-	b.Wait(fmt.Sprintf(`!window.beforeSubmit && document.body.innerText.replace(/\s+/g, " ").includes(%q)`, expected))
+	b.Click(within + "button:not([name], [aria-hidden])")
+	b.Wait(`!window.beforeSubmit`)
+	b.See(expected)
 	return b.Eval("location.pathname")
 }
 
@@ -68,40 +69,49 @@ func TestClaimInABrowser_Long(t *testing.T) {
 	p.log.Reading(desktest.Lyon, p.vin, 46_310, 0)
 
 	p.clerk.Get(p.card+"/open/claim").
-		Shows("cooling: covered (powertrain, until", "wear parts: excluded", "other: not covered")
-	b.visit(p.clerk, p.card, "Warranty")
+		Shows(msg("claim.coverage.in_force", "group", msg("component.cooling"), "cover", msg("component.powertrain")),
+			msg("claim.coverage.excluded", "group", msg("component.wear")), msg("claim.coverage.none", "group",
+				msg("component.other")))
+	b.visit(p.clerk, p.card, msg("vehicle.warranty"))
 	b.Click("details:has([href$=claim]) summary")
 	b.Click("[href$=claim]")
-	b.See("A service is missing from the log")
+	b.See(msg("claim.fact.missed"))
 	b.Inspect("claim-form")
-	claim := b.send("claim", "We claim: Cooling pump (186.40 EUR), Labour (212.50 EUR)",
+	claim := b.send("claim", msg("claim.statement.claimed", "lines",
+		verbatim("Cooling pump (186.40 EUR), Labour (212.50 EUR)")),
 		"broken", "The pump leaks and the engine runs hot.", "order", "W-2041", "parts", "yes",
 		"work0", "Cooling pump", "group0", "cooling", "price0", "186.40",
 		"work1", "Labour", "group1", "cooling", "price1", "212.50",
 		"file:photo", string(desktest.JPEG(t, 300, 200)), "file:specialist_report", evidencePDF)
 
-	b.visit(p.support, "/cases", "Warranty claims (1)")
+	b.visit(p.support, "/cases", msg("agenda.kind.warranty")+" (1)")
 	b.Inspect("cases")
 	b.Do(chromedp.EmulateViewport(390, 800)) // on a phone, each line of a case has the full width
-	b.Wait(`[...document.querySelectorAll("a.case ~ small")].filter((e) => e.clientWidth > 300).length > 3`)
-	b.Click(`a.case`)
-	b.See("Decide the claim for 398.90")
+	task := b.Link(msg("case.task.warranty.status"))
+	b.Wait(`[...document.querySelectorAll("` + task + ` ~ *")].filter((e) => e.clientWidth > 300).length > 3`)
+	b.Click(task)
+	b.See(msg("claim.decide.amount", "amount", "398.90 EUR"))
 	b.Inspect("claim-decision")
-	b.send("decide", "We refuse the claim. Reason: Missed service",
+	refusal := msg("claim.status.refused") + " " + msg("case.statement.reason", "reason",
+		msg("case.reason.maintenance_missed"))
+	b.send("decide", refusal,
 		"line0", "no", "line1", "no", "reason", "maintenance_missed", "why", "The service at 30,000 km is missing.")
 
-	waitForTask(p.clerk, "/", "Accept the decision or appeal")
-	b.visit(p.clerk, claim, "working days after")
-	b.send("appeal", "We appeal against this decision.", "why", "It was done in Turin.", "file:examination", evidencePDF)
+	waitForTask(p.clerk, "/", msg("case.task.warranty.appealed"))
+	b.visit(p.clerk, claim, msg("case.deadline.working_days"))
+	b.send("appeal", msg("case.statement.warranty.appealed"), "why", "It was done in Turin.", "file:examination",
+		evidencePDF)
 	// The person who decided the claim cannot also decide the appeal.
-	p.support.WaitFor("/cases", "Waiting for others (1) Next step Vehicle State Due Decide the warranty appeal")
-	waitForTask(second, "/", "Decide the warranty appeal")
-	b.visit(second, claim, "Your next step")
-	b.send("decide", "Next step: Report the finished repair", "outcome", "granted", "reasons", "The invoice proves it.")
-	b.visit(p.clerk, claim, "Approved: 398.90 EUR")
-	b.send("report", "We request payment.", "done", "New pump, pressure tested.", "file:invoice", evidencePDF)
-	b.visit(financier, claim, "Record the payment")
-	b.send("pay", "We have paid the claim. Amount: 398.90 EUR")
+	waitForCase(p.support, "/cases", msg("agenda.others"), msg("case.task.warranty.appeal_decided"))
+	waitForTask(second, "/", msg("case.task.warranty.appeal_decided"))
+	b.visit(second, claim, msg("case.next.mine"))
+	b.send("decide", msg("case.next.others", "task", msg("case.task.warranty.job_report")), "outcome", "granted",
+		"reasons", "The invoice proves it.")
+	b.visit(p.clerk, claim, msg("claim.approved", "amount", "398.90 EUR"))
+	b.send("report", msg("case.statement.warranty.payment_requested"), "done", "New pump, pressure tested.",
+		"file:invoice", evidencePDF)
+	b.visit(financier, claim, msg("claim.pay"))
+	b.send("pay", msg("case.statement.warranty.paid")+" "+msg("case.statement.amount", "amount", "398.90 EUR"))
 	b.Wait(`document.querySelectorAll(".steps .done").length === 5`)
 }
 
@@ -113,20 +123,21 @@ func TestDisputeInABrowser_Long(t *testing.T) {
 	arbitrator := log.Desk(desktest.Arbitration).Hire("Ari", authz.Arbitrator)
 	earlier, later := log.Reading(desktest.Turin, vin, 148_900, 730), log.Reading(desktest.Lyon, vin, 96_820, 3)
 
-	b.visit(clerk, card+"/open/dispute", "Arbitration body")
+	b.visit(clerk, card+"/open/dispute", msg("dispute.arbitrator"))
 	b.Inspect("dispute-form")
-	dispute := b.send("dispute", "Respond to the dispute", "claim", "rolled_back", "targets", earlier, "targets", later,
+	dispute := b.send("dispute", msg("case.task.dispute.answered"), "claim", "rolled_back", "targets", earlier,
+		"targets", later,
 		"say", "It was sold with 96,820 km.", "for", "buyer", "arbitrator", desktest.Arbitration,
 		"file:contract", evidencePDF)
-	b.visit(author, "/", "Respond to the dispute")
-	b.Click("a.case")
-	b.send("answer", "Our entry is correct. We took a photo.", "position", "denies", "say", "We took a photo.")
-	b.visit(arbitrator, dispute, "52,080 km less than before")
+	b.visit(author, "/", msg("case.task.dispute.answered"))
+	b.Click(b.Link(msg("case.task.dispute.answered")))
+	b.send("answer", msg("dispute.position.denies")+verbatim(" We took a photo."), "position", "denies", "say", "We took a photo.")
+	b.visit(arbitrator, dispute, msg("case.reading.drop", "distance", "52,080 km"))
 	b.Inspect("dispute-decision")
-	b.send("decide", "The correct mileage is 171,000 km.",
+	b.send("decide", msg("correction.statement.mileage", "distance", "171,000 km"),
 		"found0", "not_actual", "km0", "171,000", "found1", "actual", "reasons", "The photo shows 148,900 km.")
-	b.visit(clerk, card, "Decided")
-	b.Wait(`document.querySelector(".answer.bad")?.innerText.startsWith("No.")`)
+	b.visit(clerk, card, msg("case.state.decided"))
+	b.See(msg("locale:lead.no"))
 
 	file, err := buyersClient(t, clerk, vin).Proof(t.Context(), record.VehicleSubject(vin))
 	desktest.Must(t, err)
@@ -143,17 +154,17 @@ func TestCustomersInABrowser_Long(t *testing.T) {
 	d.Cluster.Reading(desktest.Turin, vin, 60_120, 400)
 	admin.CheckIn(vin, "84,210", "work0", "Brakes", "price0", "312.40")
 
-	b.visit(admin, "/cars/"+vin+"/customer", "Number plate")
+	b.visit(admin, "/cars/"+vin+"/customer", msg("customer.plate"))
 	b.send("register", "GH-482-KL", odilesDetails...)
 	b.Inspect("card")
-	b.send("share", "Let the buyer scan this code", "paper", "registration")
+	b.send("share", msg("share.scan"), "paper", "registration")
 	b.Inspect("share")
 	b.Open("/cars")
 	b.Inspect("vehicles")
 	b.TabTo("#q", "06 39 98\r")
-	b.See("Edit contact details")
+	b.See(msg("customer.edit"))
 	b.Inspect("customer")
-	b.send("erase", "There are no customers yet.", "confirm", "yes")
+	b.send("erase", msg("customer.none"), "confirm", "yes")
 }
 
 // An overdue appeal passes to the arbitrators without any new record. Its deadline skips a weekend and a holiday.
@@ -169,18 +180,20 @@ func TestOverdueAppeal_Long(t *testing.T) {
 	p.log.Reading(desktest.Lyon, p.vin, 46_310, 0)
 	claim := p.fileClaim().Path
 	takeStep(p.support, claim, "decide", "line0", "no", "reason", "maintenance_missed", "why", "Worn.").
-		Shows("no service was missed")
+		Shows(msg("claim.none_missed"))
 	takeStep(p.support, claim, "decide", "line0", "no", "reason", "wear", "why", "Worn.")
 	takeStep(p.clerk, claim, "appeal", "why", "It is new.", "file:examination", evidencePDF).
-		Shows("Waiting for Example Motors (example) (Support).", "5 working days after", holiday.Format("2 January 2006"))
+		Shows(msg("case.waiting_for", "parties", manufacturersSupport), msg("case.deadline.working_days", "count", "5"),
+			holiday.Format("2 January 2006"))
 	arbitrator.Desk.Sync()
 	arbitrator.Get("/cases").Lacks(claim)
 
 	p.log.Advance(12 * 24 * time.Hour)
 	arbitrator.SignIn()
 	p.clerk.SignIn()
-	arbitrator.WaitFor("/", "Overdue (1) Next step Vehicle State Due Decide the warranty appeal")
-	p.clerk.Get(claim).Shows("Overdue since:", "(Support) or an independent arbitrator.")
+	waitForCase(arbitrator, "/", msg("agenda.overdue"), msg("case.task.warranty.appeal_decided"))
+	p.clerk.Get(claim).Shows(msg("case.deadline.passed"),
+		msg("list.or", "first", manufacturersSupport, "last", msg("case.party.any_arbitrator")))
 
 	t.Run("in the reader's time zone", func(t *testing.T) {
 		b := desktest.NewBrowser(t)
@@ -189,7 +202,8 @@ func TestOverdueAppeal_Long(t *testing.T) {
 		desktest.Must(t, err)
 		b.As(p.clerk)
 		b.Open(claim)
-		b.Wait(`/0[678]:59, your time/.test(document.querySelector("time[data-due=long]").textContent)`)
+		b.Wait(`/0[678]:59/.test(document.querySelector("time[data-due=long]").textContent)`)
+		b.See(msg("time.local"))
 	})
 }
 

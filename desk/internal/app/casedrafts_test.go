@@ -27,12 +27,12 @@ func TestCaseInputSurvivesErrorsExpiryAndOutages(t *testing.T) {
 	draft := path + "?typed=" + values.Get("id")
 
 	sendCaseForm(clerk, path, values, "km", "48,210", "file:proof", evidencePDF).
-		WantStatus(http.StatusUnprocessableEntity).Shows("Enter a different mileage", "<b>swapped</b>")
+		WantStatus(http.StatusUnprocessableEntity).Shows(msg("correction.unchanged"), "<b>swapped</b>")
 	sendCaseForm(clerk, path+"?keep=on", values, "km", "84,310").WantStatus(http.StatusOK)
-	clerk.Get(draft).Shows("A file has been uploaded.").Form("km=84,310")
+	clerk.Get(draft).Shows(msg("form.file_uploaded")).Form("km=84,310")
 
 	colleague := d.Hire("Bea", authz.Reception)
-	colleague.Get(draft).Lacks("swapped")
+	colleague.Get(draft).Lacks(verbatim("swapped"))
 	colleague.Post(path, values).WantStatus(http.StatusUnprocessableEntity)
 
 	d.Cluster.Advance(16 * time.Minute)
@@ -45,15 +45,16 @@ func TestCaseInputSurvivesErrorsExpiryAndOutages(t *testing.T) {
 	d.Cluster.Stop()
 	d.Model.Invalidate(vin)
 	sendCaseForm(clerk, path, values, "km", "84,210").WantStatus(http.StatusServiceUnavailable).
-		Find(regexp.QuoteMeta(draft))
-	clerk.Get("/").Find(regexp.QuoteMeta(draft))
+		URL(regexp.QuoteMeta(draft))
+	clerk.Get("/").URL(regexp.QuoteMeta(draft))
 	d.Cluster.Start()
-	values = clerk.WaitFor(draft, "swapped").Form("km=84,210")
+	values = clerk.WaitFor(draft, verbatim("swapped")).Form("km=84,210")
 	clerk.Post(path, values)
-	opened := clerk.WaitFor(draft, "The correct mileage is 84,210 km.").Shows("Evidence")
+	opened := clerk.WaitFor(draft, msg("correction.statement.mileage", "distance", "84,210 km")).
+		Shows(msg("document.kind.proof"))
 	postConcurrently(t, clerk, path, values, opened.Path)
 
-	edited := sendCaseForm(clerk, path, values, "km", "84,999").Shows("your changes were not").Form("km=84,999")
+	edited := sendCaseForm(clerk, path, values, "km", "84,999").Shows(msg("case.already_sent")).Form("km=84,999")
 	clerk.Get(path + "?typed=" + edited.Get("id")).Form("km=84,999")
 	wantRows(t, d, 1, "records")
 }
@@ -68,7 +69,7 @@ func TestQueuedCaseIsDeliveredWithItsLetter(t *testing.T) {
 	values := clerk.Get(path).Form("do=dispute")
 	d.Cluster.Stop()
 	sendCaseForm(clerk, path, values, "claim", "other", "targets", target, "say", "We doubt it.", "for", "self",
-		"arbitrator", desktest.Arbitration).WantStatus(http.StatusAccepted).Shows("Saved here")
+		"arbitrator", desktest.Arbitration).WantStatus(http.StatusAccepted).Shows(msg("queued.title"))
 	d.Stop()
 
 	d.Cluster.Advance(2 * time.Minute)
@@ -85,10 +86,12 @@ func TestRefusedCaseFormCanBeSentAgain(t *testing.T) {
 	p := startParties(t)
 	p.log.Reading(desktest.Lyon, p.vin, 48_210, 0)
 	p.clerk = p.garage.AddUser(authz.Principal{Name: "New", Role: authz.Reception})
-	refused := p.fileClaim().WantStatus(http.StatusUnprocessableEntity).Shows("key", "A file has been uploaded.")
+	refused := p.fileClaim().WantStatus(http.StatusUnprocessableEntity).
+		Shows(msg("refusal.key_unknown"), msg("form.file_uploaded"))
 	p.clerk.Register()
-	claim := p.clerk.Post(refused.Path, refused.Form("do=claim")).Shows("We claim: Pump", "It leaks.")
-	p.support.Get(documentLink(claim, "Photo"))
+	claim := p.clerk.Post(refused.Path, refused.Form("do=claim")).
+		Shows(msg("claim.statement.claimed", "lines", "Pump"), "It leaks.")
+	p.support.Get(documentLink(claim, msg("document.kind.photo")))
 	wantRows(t, p.garage, 1, "records")
 }
 
@@ -116,9 +119,9 @@ func TestPartlyAcceptedCaseFormIsResumed(t *testing.T) {
 	d.Drain()
 	wantRows(t, d, 1, "records WHERE state = 'refused'")
 
-	resumed := clerk.Get(path+"?typed="+change.FormID).Shows("A long story.", "A file has been uploaded.")
+	resumed := clerk.Get(path+"?typed="+change.FormID).Shows("A long story.", msg("form.file_uploaded"))
 	opened := sendCaseForm(clerk, path, resumed.Form("do=wrong"), "target", target, "km", "48,201").Shows("A long story.")
-	clerk.Get(documentLink(opened, "Evidence")).Shows("evidence")
+	clerk.Get(documentLink(opened, msg("document.kind.proof"))).Shows(verbatim("evidence"))
 	wantRows(t, d, 2, "records")
 }
 
@@ -130,12 +133,12 @@ func TestConcurrentDecisions(t *testing.T) {
 	slower := colleague.Get(claim).Form("do=decide", "line0", "no", "reason", "wear", "why", "It is worn.")
 	postConcurrently(t, p.support, claim, p.support.Get(claim).Form("do=decide", "line0", "yes"), claim)
 	colleague.Post(claim, slower).WantStatus(http.StatusUnprocessableEntity).
-		Shows("Your form was not sent", "It is worn.", "We approve the claim in full.")
+		Shows(msg("case.moved_on"), "It is worn.", msg("claim.status.approved"))
 	wantRows(t, p.manufacturer, 2, "records") // one registration and one approval
 
 	// A role cannot take a step by posting a form that it is not offered.
 	reception := p.manufacturer.Hire("Rex", authz.Reception)
 	reception.Post(p.fileClaim().Path, desktest.Set(slower, "id", drafts.NewID(p.log.Now()))).
-		Shows("Your form was not sent")
+		Shows(msg("case.moved_on"))
 	wantRows(t, p.manufacturer, 2, "records")
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -84,22 +83,26 @@ func (p *parties) addWarranty(endsIn int) {
 		"transferable":true}`, p.day(-730), p.day(endsIn)))
 }
 
+// manufacturersSupport is the party that decides claims.
+var manufacturersSupport = msg("case.party.role", "member", "Example Motors (example)", "role", msg("role.support"))
+
 // documentLink returns the address of the first attachment with the given label.
 func documentLink(page *desktest.Page, label string) string {
-	return page.Find(`href="([^"]+/documents/[^"]+)"[^>]*>\s*(?:<img[^>]*>|<span[^>]*>.</span>)?\s*<bdi>` + label)
+	return page.Link(label).URL(`.+/documents/.+`)
 }
 
-// followPages returns the first group of every match of a pattern, on a list's first page and all following ones.
-func followPages(u *desktest.User, path, pattern string) (matches []string) {
+// vehicleLinks returns the VINs of the vehicles to which a page links.
+func vehicleLinks(page *desktest.Page) []string { return page.URLs(`^/cars/(\w+)$`) }
+
+// followPages returns the items on a list's first page and all following ones.
+func followPages(u *desktest.User, path string, items func(*desktest.Page) []string) (all []string) {
 	for {
 		page := u.Get(path)
-		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(page.HTML, -1) {
-			matches = append(matches, match[1])
+		all = append(all, items(page)...)
+		if !page.Has(msg("list.next")) {
+			return all
 		}
-		if !strings.Contains(page.HTML, `rel="next"`) {
-			return matches
-		}
-		path = page.Find(`rel="next" href="([^"]+)"`)
+		path = page.Link(msg("list.next")).Attr("href")
 	}
 }
 
@@ -107,7 +110,7 @@ func followPages(u *desktest.User, path, pattern string) (matches []string) {
 func buyersClient(t *testing.T, u *desktest.User, vin string) *client.Client {
 	t.Helper()
 	shared := u.Post("/cars/"+vin+"/share", url.Values{"paper": {"registration"}})
-	secret, err := base64.RawURLEncoding.DecodeString(shared.Find(`href="https://check.example/#` + vin + `\.([^"]+)"`))
+	secret, err := base64.RawURLEncoding.DecodeString(shared.URL(`^https://check.example/#` + vin + `\.(.+)`))
 	desktest.Must(t, err)
 	anonymous := u.Desk.Cluster.As("")
 	anonymous.Grant = base64.StdEncoding.EncodeToString(secret)
@@ -116,9 +119,22 @@ func buyersClient(t *testing.T, u *desktest.User, vin string) *client.Client {
 
 // waitForTask waits until a list has exactly one case for the user, with the given next step.
 func waitForTask(u *desktest.User, path, task string) {
-	columns := "Vehicle"
-	if u.Can(authz.ViewCustomers) {
-		columns += " Plate Customer"
-	}
-	u.WaitFor(path, "Waiting for you (1) Next step "+columns+" State Due "+task)
+	waitForCase(u, path, msg("agenda.mine"), task)
+}
+
+// waitForCase waits until there is exactly one case under a heading, with the given next step.
+func waitForCase(u *desktest.User, path, heading, task string) {
+	u.WaitUntil(path, func(page *desktest.Page) {
+		row := page.Section(heading + " (1)").Row(task)
+		row.Cell(msg("column.task")).Shows(task)
+		row.Cell(msg("column.vehicle"))
+		row.Cell(msg("column.state"))
+		row.Cell(msg("column.due"))
+		if u.Can(authz.ViewCustomers) {
+			row.Cell(msg("column.plate"))
+			row.Cell(msg("column.customer"))
+		} else {
+			row.Table().Lacks(msg("column.plate"), msg("column.customer"))
+		}
+	})
 }

@@ -63,7 +63,7 @@ func TestSearchBox(t *testing.T) {
 		}
 	}
 	clerk.Get("/cars?q=vf1").Shows(typed, imported, "Odile Exemplé", "84,210 km").Lacks(foreign)
-	clerk.Get("/cars?q=VF1RJA009681234567").Shows("A VIN has 17 letters")
+	clerk.Get("/cars?q=VF1RJA009681234567").Shows(msg("vehicle.invalid_vin"))
 	log.Desk(desktest.Manufacturer).Hire("Mia", authz.Support).WaitFor("/cars", foreign).Shows(typed, imported)
 
 	reader := d.Hire("Rae", authz.Reader)
@@ -71,13 +71,13 @@ func TestSearchBox(t *testing.T) {
 		reader.Get(path).Shows(typed).Lacks("Odile", "GH-482")
 	}
 	for _, query := range []string{"gh482", "odile", "0639981234"} {
-		reader.Get("/cars?q=" + query).Shows("Nothing matches")
+		reader.Get("/cars?q=" + query).Shows(msg("search.no_match"))
 	}
 
 	log.Stop()
-	clerk.WaitFor("/cars?q=gh482", "may be missing recent changes").Shows(typed, "Odile")
+	clerk.WaitFor("/cars?q=gh482", msg("search.behind")).Shows(typed, "Odile")
 	d.Model.Invalidate(typed)
-	clerk.Get("/cars/"+typed).Shows("Cannot connect to the log.", "06 39 98 12 34")
+	clerk.Get("/cars/"+typed).Shows(msg("error.offline"), "06 39 98 12 34")
 }
 
 func TestCustomerErasure(t *testing.T) {
@@ -90,7 +90,7 @@ func TestCustomerErasure(t *testing.T) {
 	page := admin.Get("/cars?q=odile")
 	takeStep(admin, page.Path, "contact", "email", "odile@mail.example").Shows("odile@mail.example")
 	admin.Post(page.Path+"/vehicles", page.Form("do=assign", "vin", desktest.VIN(3), "plate", "ZZ-777-ZZ"))
-	admin.Get("/cars?q=zz777").Shows("Odile", "history is not available here")
+	admin.Get("/cars?q=zz777").Shows("Odile", msg("vehicle.unknown"))
 	wantUnreadable(t, d.Config.Dir, "Odile", "odile", "GH-482")
 
 	admin.Post(page.Path+"/erase", nil).WantStatus(http.StatusUnprocessableEntity).Shows("Odile")
@@ -99,7 +99,7 @@ func TestCustomerErasure(t *testing.T) {
 	// Saving from an outdated tab does not restore the erased customer.
 	admin.Post(page.Path, page.Form("do=contact")).WantStatus(http.StatusNotFound)
 	wantAbsentFromTables(t, d, "odile", "exempl", "39 98", "639981234", "GH-482", "gh482kl", "ZZ-777", "zz777zz")
-	admin.Get(visit).Shows("Brakes")
+	admin.Get(visit).Shows(verbatim("Brakes"))
 	admin.Get("/cars").Shows(vin, "AB-100-CD")
 }
 
@@ -113,7 +113,8 @@ func TestConcurrentCustomerEdits(t *testing.T) {
 
 	secondTab := clerk.Get(path).Shows(name).Form("do=contact", "phone", "0222222222")
 	takeStep(clerk, path, "contact", "phone", "0111111111")
-	conflict := clerk.Post(path, secondTab).WantStatus(http.StatusUnprocessableEntity).Shows("Not saved", "0111111111")
+	conflict := clerk.Post(path, secondTab).WantStatus(http.StatusUnprocessableEntity).
+		Shows(msg("customer.conflict"), "0111111111")
 	clerk.Post(path, conflict.Form("phone=0222222222")).Shows("0222222222").Lacks("0111111111")
 
 	registration := "/cars/" + desktest.VIN(1) + "/customer"

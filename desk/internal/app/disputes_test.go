@@ -22,15 +22,18 @@ func TestCorrectionInMiles(t *testing.T) {
 	}
 	read(desktest.Lyon, 40_000, 200)
 	target, path := read(desktest.Turin, 94_000, 100), p.card+"/open/wrong"
-	takeStep(p.clerk, path, "wrong", "target", "unknown", "km", "49,000").Shows("Select one of the options.")
-	takeStep(p.clerk, path, "wrong", "target", target, "km", "49,000").Shows("Evidence is required")
+	takeStep(p.clerk, path, "wrong", "target", "unknown", "km", "49,000").Shows(msg("case.invalid_choice"))
+	takeStep(p.clerk, path, "wrong", "target", target, "km", "49,000").Shows(msg("correction.proof.required"))
 	correction := takeStep(p.clerk, path, "wrong", "target", target, "km", "49,000", "file:proof", evidencePDF).
-		Shows("The correct mileage is 49,000 miles.", "Transposed digits", "94,000 miles in question").Path
+		Shows(msg("correction.statement.mileage", "distance", "49,000 miles"), msg("case.reason.transposed"),
+			"94,000 miles "+msg("case.reading.disputed")).Path
 	takeStep(p.support, correction, "decide", "outcome", "accepted", "reasons", strings.Repeat("long ", 300)).
-		Shows("Enter at most 1,000 characters.")
+		Shows(msg("case.too_long", "limit", "1,000"))
 	takeStep(p.support, correction, "decide", "outcome", "accepted", "reasons", "The invoice proves it.").
-		Shows("90 miles a day", "Originally entered as 94,000 miles")
-	p.clerk.WaitFor(p.card, "Last mileage 49,000 miles")
+		Shows(msg("case.reading.pace", "distance", "90 miles"), msg("case.reading.corrected", "distance", "94,000 miles"))
+	p.clerk.WaitUntil(p.card, func(page *desktest.Page) {
+		page.Labelled(msg("vehicle.last_mileage")).Shows("49,000 miles")
+	})
 }
 
 func TestReadingOfAnotherVehicle(t *testing.T) {
@@ -38,16 +41,20 @@ func TestReadingOfAnotherVehicle(t *testing.T) {
 	p := startParties(t)
 	p.log.Reading(desktest.Lyon, p.vin, 40_000, 365)
 	for i, test := range []struct{ outcome, vin, reasons, want string }{
-		{"accepted", desktest.VIN(2), "The invoice names it.", "The reading belongs to " + desktest.VIN(2)},
-		{"accepted", "", "", "The reading belongs to another vehicle."},
-		{"rejected", "", "The photo shows this vehicle.", "The correction is rejected. The photo shows this vehicle."},
+		{"accepted", desktest.VIN(2), "The invoice names it.",
+			msg("correction.statement.vehicle", "vin", desktest.VIN(2))},
+		{"accepted", "", "", msg("correction.vehicle.accepted")},
+		{"rejected", "", "The photo shows this vehicle.",
+			msg("correction.outcome.rejected") + " The photo shows this vehicle."},
 	} {
 		target := p.log.Reading(desktest.Lyon, p.vin, 90_000+int64(i), 9-i)
 		correction := takeStep(p.clerk, p.card+"/open/wrong", "wrong", "target", target, "other", "yes",
 			"file:proof", evidencePDF).
-			Shows("Reason: Wrong vehicle").Path
-		p.support.Get(correction).Lacks(`value="decide"`)
-		takeStep(p.support, correction, "other", "outcome", "rejected").Shows("This field is required.")
+			Shows(msg("case.statement.reason", "reason", msg("case.reason.wrong_vehicle"))).Path
+		if slices.Contains(p.support.Get(correction).Values("do"), "decide") {
+			t.Error("the form for an ordinary correction is offered")
+		}
+		takeStep(p.support, correction, "other", "outcome", "rejected").Shows(msg("form.required"))
 		takeStep(p.support, correction, "other", "outcome", test.outcome, "vin", test.vin, "reasons", test.reasons).
 			WantStatus(http.StatusOK).Shows(test.want)
 	}
@@ -64,24 +71,29 @@ func TestDisputeIsAppealed(t *testing.T) {
 	p.log.Reading(desktest.Lyon, p.vin, 96_820, 3)
 
 	dispute := takeStep(p.clerk, p.card+"/open/dispute", "dispute", "claim", "rolled_back", "targets", targets,
-		"say", "It had less.", "for", "buyer", "arbitrator", desktest.Arbitration).Shows("Odometer rollback").Path
-	p.support.WaitFor("/cases", "Disputes (1)") // the manufacturer's own entry is in question too
-	takeStep(author, dispute, "answer", "position", "denies").Shows("This field is required.")
+		"say", "It had less.", "for", "buyer", "arbitrator", desktest.Arbitration).
+		Shows(msg("dispute.ground.rolled_back")).Path
+	p.support.WaitFor("/cases", msg("agenda.kind.dispute")+" (1)") // the manufacturer's own entry is in question too
+	takeStep(author, dispute, "answer", "position", "denies").Shows(msg("form.required"))
 	takeStep(author, dispute, "answer", "position", "denies", "say", "We read it.").
-		Shows("Our entry is correct. We read it.")
+		Shows(msg("dispute.position.denies"), "We read it.")
 
 	findings := []string{"found0", "not_actual", "found1", "actual", "reasons", "Two letters agree."}
-	takeStep(arbitrator, dispute, "decide", append(findings, "km1", "15")...).Shows("only if the entry is false")
+	takeStep(arbitrator, dispute, "decide", append(findings, "km1", "15")...).Shows(msg("dispute.mileage.unexpected"))
+	finding := func(id string) string {
+		return msg("dispute.statement.finding", "entry", msg("case.target", "entry", "148,900 km"), "finding", msg(id))
+	}
+	everyone := msg("list.or",
+		"first", "Garage de Lyon (example), Officina di Torino (example)", "last", "Example Motors (example)")
 	takeStep(arbitrator, dispute, "decide", findings...).
-		Shows("Waiting for Garage de Lyon (example), Officina di Torino (example) or Example Motors (example).").
-		Find(`148,900.km on [^<]*: False`)
-	waitForTask(author, "/cases", "Accept the decision or appeal")
+		Shows(msg("case.waiting_for", "parties", everyone), finding("dispute.finding.not_actual"))
+	waitForTask(author, "/cases", msg("case.task.dispute.appealed"))
 	takeStep(author, dispute, "appeal", "why", "The photo was ignored.", "file:examination", evidencePDF)
-	waitForTask(appeals, "/", "Decide the appeal")
+	waitForTask(appeals, "/", msg("case.task.dispute.appeal_decided"))
 	takeStep(appeals, dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "granted",
 		"reasons", "See the photo.").
-		Lacks("Next step").Find(`148,900.km on [^<]*: True`)
-	p.clerk.WaitFor(p.card, "Final decision")
+		Lacks(msg("case.next.mine"), msg("case.next.others")).Shows(finding("dispute.finding.actual"))
+	p.clerk.WaitFor(p.card, msg("case.state.final"))
 }
 
 // openCorrections requests a correction for each of several new vehicles, and returns the paths of the cases.
@@ -102,12 +114,12 @@ func TestCaseAndVehicleListsArePaginated(t *testing.T) {
 	want := slices.Sorted(slices.Values(openCorrections(p.log, p.clerk, store.PageSize+1)))
 	for _, u := range []*desktest.User{p.clerk, p.support} {
 		u.Desk.Sync()
-		got := followPages(u, "/cases", `class="case" href="([^"]+)"`)
+		got := followPages(u, "/cases", func(page *desktest.Page) []string { return page.URLs(`^/cases/.+`) })
 		if !slices.Equal(slices.Sorted(slices.Values(got)), want) {
 			t.Errorf("%s sees the cases %v, want %v", u.Role, got, want)
 		}
 		for _, path := range []string{"/cars", "/cars?q=aaaa0"} {
-			got := followPages(u, path, `href="/cars/(\w+)"`)
+			got := followPages(u, path, vehicleLinks)
 			if slices.Sort(got); len(got) != len(want) || len(slices.Compact(got)) != len(want) {
 				t.Errorf("%s sees the vehicles %v at %s", u.Role, got, path)
 			}
@@ -117,5 +129,5 @@ func TestCaseAndVehicleListsArePaginated(t *testing.T) {
 		p.clerk.Try(path).WantStatus(http.StatusUnprocessableEntity)
 	}
 	p.log.Stop()
-	p.support.WaitFor("/cases", "may be missing recent changes").Shows("Decide the mileage correction")
+	p.support.WaitFor("/cases", msg("search.behind")).Shows(msg("case.task.correction.decided"))
 }

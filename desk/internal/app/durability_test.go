@@ -43,18 +43,19 @@ func TestVisitSurvivesOutageAndRestart(t *testing.T) {
 	d.Cluster.Stop()
 	form := ada.NewVisit(vin, "84210", "work0", "Brakes", "price0", "148")
 	file := ada.Attach(form, desktest.PDF("Invoice")).HTML
-	path := ada.SaveVisit(form).Shows("Saved here", "148.00 EUR").Lacks("It is on the log").Path
-	ada.Get("/visit").Shows("Save here, send later")
+	path := ada.SaveVisit(form).Shows(msg("visit.saved.pending"), "148.00 EUR").
+		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
+	ada.Get("/visit").Shows(msg("visit.save.offline"))
 	ada.Try("/cars/" + vin).WantStatus(http.StatusServiceUnavailable)
 	d.Stop()
 	d.Start()
-	ada.Get("/").Shows("have not reached the log", vin).Lacks("All that was saved")
+	ada.Get("/").Shows(msg("today.pending"), vin).Lacks(msg("today.all_sent"))
 
 	d.Cluster.Start()
-	ada.WaitFor("/", "All that was saved here is on the log.")
+	ada.WaitFor("/", msg("today.all_sent"))
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
 	wantRows(t, d, 0, "attachment_chunks")
-	ada.Get(path + "/papers/" + file).Shows("Invoice")
+	ada.Get(path + "/papers/" + file).Shows(verbatim("Invoice"))
 }
 
 func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
@@ -66,19 +67,19 @@ func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
 	file := clerk.Attach(form, identityCard).HTML
 	clerk.Attach(duplicate, identityCard)
 	clerk.Attach(clerk.NewVisit("", ""), identityCard)
-	clerk.Post("/visit", form).WantStatus(http.StatusUnprocessableEntity).Shows("key is not registered")
+	clerk.Post("/visit", form).WantStatus(http.StatusUnprocessableEntity).Shows(msg("refusal.key_unknown"))
 	d.Cluster.Stop()
 	path := clerk.SaveVisit(form).Path
 	clerk.SaveVisit(duplicate)
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
-	clerk.WaitFor(path, "The log refused")
-	clerk.Get("/").Shows("key is not registered").Lacks("All that was saved")
+	clerk.WaitFor(path, msg("visit.saved.refused"))
+	clerk.Get("/").Shows(msg("refusal.key_unknown")).Lacks(msg("today.all_sent"))
 
 	clerk.Register()
 	clerk.SaveVisit(wantFields(t, clerk.Get("/visit?like="+form.Get("id")), "price0", "731.45 EUR"))
 	d.Drain()
-	clerk.Get(path).Shows("It is on the log.", "731.45", "1 file is attached")
+	clerk.Get(path).Shows(msg("visit.accepted"), "731.45", msg("visit.files.count", "count", "1"))
 	work := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")[1]
 
 	d.Stop()
@@ -87,9 +88,9 @@ func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
 	for _, dir := range []string{d.Config.Dir, backup} {
 		d.Config.Dir = dir
 		d.Start()
-		clerk.WaitFor(path, "Price erased").Lacks("731.45")
+		clerk.WaitFor(path, msg("visit.price.erased")).Lacks("731.45")
 		clerk.Get("/cars/" + vin).Lacks("731.45")
-		clerk.Try(path + "/papers/" + file).WantStatus(http.StatusGone).Shows("erased")
+		clerk.Try(path + "/papers/" + file).WantStatus(http.StatusGone).Shows(msg("attachment.erased"))
 		wantRows(t, d, 0, "attachment_chunks")
 		wantRows(t, d, 0, "amounts WHERE value <> '' OR commitment_key IS NOT NULL")
 		wantRows(t, d, 0, "visits WHERE input LIKE '%731.45%'")
@@ -107,7 +108,7 @@ func TestPriceIsErasedYearsAfterTheVisit(t *testing.T) {
 	d.Cluster.Advance(4 * 365 * 24 * time.Hour)
 	d.Cluster.Enter(desktest.Lyon, "personal.erased/1", vin, `{"basis":"request","fields":["cost"],"record":"`+work+`"}`)
 	ada.SignIn()
-	ada.WaitFor(path, "Price erased").Lacks("731.45")
+	ada.WaitFor(path, msg("visit.price.erased")).Lacks("731.45")
 }
 
 func TestErasingACustomerClearsVisitDrafts(t *testing.T) {
@@ -136,7 +137,7 @@ func TestAdministratorDiscardsDraftsOfAClosedAccount(t *testing.T) {
 	ada.Post(discardLetter, nil).WantStatus(http.StatusNotFound)
 
 	desktest.Must(t, d.Auth.As(ada.Principal).Close(t.Context(), leaver.Account))
-	ada.Get("/").Shows("Left by a closed account", desktest.VIN(1), desktest.VIN(2))
+	ada.Get("/").Shows(msg("today.closed_account"), desktest.VIN(1), desktest.VIN(2))
 	ada.Post(discardLetter, nil)
 	ada.Post("/visit/"+visit.Get("id")+"/discard", visit)
 	wantRows(t, d, 0, "drafts")
@@ -157,9 +158,9 @@ func TestRestoredDeskDoesNotRepeatAVisit(t *testing.T) {
 
 	d.Config.Dir = backup
 	d.Start()
-	refused := ada.WaitFor(ada.SaveVisit(form).Path, "restored from a backup")
+	refused := ada.WaitFor(ada.SaveVisit(form).Path, msg("refusal.id_reused"))
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
-	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks("The log refused")
+	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks(msg("today.refused"), msg("visit.saved.refused"))
 }
 
 func TestFullDiskSavesNoPartOfAVisit(t *testing.T) {
@@ -248,7 +249,7 @@ func TestDeskResubmitsToARecoveredLog(t *testing.T) {
 	recovered := recoverLog(t, old, survivor)
 	d.Config.Cluster = recovered.Config()
 	d.Start()
-	ada.WaitFor("/", "All that was saved here is on the log.")
+	ada.WaitFor("/", msg("today.all_sent"))
 	for _, vin := range []string{retained, lost, queued} {
 		wantRecords(t, recovered, vin, "odometer.reading", "service.visit")
 		if prices, err := recovered.As(desktest.Lyon).Openings(t.Context(), "vehicle/"+vin, "cost"); len(prices) != 1 {
@@ -259,7 +260,7 @@ func TestDeskResubmitsToARecoveredLog(t *testing.T) {
 	if again := recovered.Records(lost)[1]; again.ID != original.ID || !again.EventTime.Equal(original.EventTime) {
 		t.Errorf("the record changed from %s to %s", original.Text, again.Text)
 	}
-	ada.Get(path + "/papers/" + file).Shows("Invoice")
+	ada.Get(path + "/papers/" + file).Shows(verbatim("Invoice"))
 
 	d.Stop()
 	d.Config.Cluster = old.Config()

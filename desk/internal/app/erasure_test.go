@@ -52,8 +52,8 @@ func TestErasureRestrictsInvoicesAndTellsTheCustomer(t *testing.T) {
 	issued, err := time.Parse(time.DateOnly, invoice.Date)
 	desktest.Must(t, err)
 	owner.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).
-		Shows("retain your invoices", fmt.Sprint(issued.Year()+10))
-	address := inbox.Wait(t, "retain your invoices").To
+		Shows(msg("billing.retained"), fmt.Sprint(issued.Year()+10))
+	address := desktest.WaitForMail(t, inbox, msg("billing.retained")).To
 	d.Drain()
 	wantStoredIn(t, d, address)
 
@@ -62,11 +62,11 @@ func TestErasureRestrictsInvoicesAndTellsTheCustomer(t *testing.T) {
 		reception.Try(path).WantStatus(http.StatusForbidden)
 	}
 	admin.Get("/billing").Shows(invoice.Number).Lacks(buyer)
-	admin.Get(account).Shows("Give the customer this notice").Lacks(buyer)
-	page := admin.Get(invoice.Path()).Shows(buyer, "for accounting only")
+	admin.Get(account).Shows(msg("billing.retained.tell")).Lacks(buyer)
+	page := admin.Get(invoice.Path()).Shows(buyer, msg("billing.restricted"))
 	note := admin.Post(invoice.Path(), page.Form("do=credit", "quantity0", "1", "reason", "Returned")).Shows("CN-")
 	reception.Try(note.Path).WantStatus(http.StatusForbidden)
-	admin.Get("/activity").Shows("Opened a restricted invoice")
+	admin.Get("/activity").Shows(msg("audit.invoice.restricted_opened"))
 
 	const year = 366 * 24 * time.Hour
 	d.Cluster.Advance(9 * year)
@@ -107,7 +107,8 @@ func TestErasureClearsStaffBookingNotes(t *testing.T) {
 	assign(odile, 2)
 	moved := book(2, "private remark, on a booking that passes to the next customer")
 	assign(marc, 2)
-	admin.SaveVisit(admin.Get(admin.Get("/visit/"+moved).Find(`href="([^"]+)">\s*Check in`)).Form("notes", "do", "book"))
+	admin.SaveVisit(admin.Get(admin.Get("/visit/"+moved).Link(msg("repair.check_in")).Attr("href")).
+		Form("notes", "do", "book"))
 	book(3, "private remark: odile QUENNEVILLE brings her son's car")
 	book(4, "private remark: ring 06.39.98.12.34")
 	book(1, "Marc waits in the lounge")

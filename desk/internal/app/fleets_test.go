@@ -86,16 +86,21 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	s := startFleet(t)
 	stale := s.manager.Get("/fleet/settings").Form("do=amounts", "downtime", "1")
 	s.configure("amounts", "downtime", "-1").WantStatus(http.StatusUnprocessableEntity)
-	s.configure("amounts", "downtime", "2").Shows("have been saved")
+	s.configure("amounts", "downtime", "2").Shows(msg("fleet.saved"))
 	s.manager.Post("/fleet/settings", stale).WantStatus(http.StatusConflict)
 	s.configure("label", "vin", s.other, "label", "=<i>Van 2", "depot", "Turin")
-	s.configure("label", "vin", desktest.VIN(9), "label", "Not ours").Shows("not in your fleet")
+	s.configure("label", "vin", desktest.VIN(9), "label", "Not ours").Shows(msg("fleet.label.unknown"))
 
 	turin := s.garage.Log.Member(t.Context(), desktest.Turin).LegalName
-	s.manager.Get("/fleet").Lacks("777").Shows("Fleet: 2 vehicles", "In a workshop now 1", "=<i>Van 2 "+turin+" gearbox",
-		"Downtime (days) 3 6.00 EUR", "400.00 EUR 0.020 EUR per km", "Warranty ends soon", "Estimated from recent use")
-	s.manager.Get("/fleet?depot=Turin").Shows("Fleet: 1 vehicle").Lacks("400.00")
-	s.manager.Get("/fleet?to=" + s.day(-5)).Shows("Downtime (days) 0 ").Lacks("400.00")
+	overview := s.manager.Get("/fleet").Lacks("777").
+		Shows(msg("fleet.headline", "count", "2"), msg("fleet.cover.ends"), msg("fleet.estimated"))
+	overview.Labelled(msg("fleet.table.stays")).ShowsExactly("1")
+	overview.Section(msg("fleet.table.stays")).Row("=<i>Van 2", turin, msg("component.gearbox"))
+	overview.Labelled(msg("fleet.column.downtime")).ShowsExactly("3", msg("fleet.tile.downtime", "amount", "6.00 EUR"))
+	overview.Labelled(msg("fleet.tile.cost")).
+		ShowsExactly("400.00 EUR", msg("fleet.tile.rate", "rate", "0.020", "currency", "EUR"))
+	s.manager.Get("/fleet?depot=Turin").Shows(msg("fleet.headline", "count", "1")).Lacks("400.00")
+	s.manager.Get("/fleet?to=" + s.day(-5)).Lacks("400.00").Labelled(msg("fleet.column.downtime")).ShowsExactly("0")
 	s.manager.Get("/fleet/export?format=csv&table=stays").Shows("'=", s.day(4)+",3.00,6.00")
 	for _, query := range []string{"?from=soon", "?from=2999-01-01", "?table=x", "?after=-1", "/export?format=doc"} {
 		if status := s.manager.Try("/fleet" + query).Status; status/100 != 4 {
@@ -114,7 +119,9 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	s.progress(1, "collected")
 	s.log.Enter(desktest.Lyon, "ownership.changed/1", s.vin, `{"kind":"sale"}`)
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows("In a workshop now 0", "Downtime (days) 2 ").Lacks(s.vin, "400.00")
+	overview = s.manager.Get("/fleet").Lacks(s.vin, "400.00")
+	overview.Labelled(msg("fleet.table.stays")).ShowsExactly("0")
+	overview.Labelled(msg("fleet.column.downtime")).ShowsExactly("2")
 	s.manager.Try(s.card + "/forecast").WantStatus(http.StatusForbidden)
 	s.log.Advance(5 * time.Second)
 	nextOwner := s.garage.PortalUser(s.garage.AddClient("Buyer", s.vin), authz.ClientAdministrator)
@@ -136,19 +143,19 @@ func TestEstimatesAreApprovedWithinTheFleetLimit(t *testing.T) {
 		}
 	}
 	estimate(visits.AwaitingApproval, s.vin, "price0", "1")
-	s.configure("amounts", "limit", "300").Shows("have been saved")
+	s.configure("amounts", "limit", "300").Shows(msg("fleet.saved"))
 	estimate(visits.InProgress, s.vin, "price0", "250")
 	estimate(visits.AwaitingApproval, s.vin, "price0", "250.01")
 	estimate(visits.AwaitingApproval, s.vin, "price0", "10 CHF")
 	estimate(visits.AwaitingApproval, s.vin, "price0", "10", "work1", "Engine")
 	estimate(visits.AwaitingApproval, desktest.VIN(3), "price0", "10")
-	s.manager.Get("/").Shows("An estimate of 300.00 EUR was approved automatically")
+	s.manager.Get("/").Shows(msg("fleet.approved", "amount", "300.00 EUR"))
 
 	ownLimit := &scalar.Amount{Hundredths: 500_00, Currency: "EUR"}
 	s.manager = s.garage.AddUser(authz.Principal{
 		Name: "Deputy", Role: authz.ClientAdministrator, Client: s.client, Limit: ownLimit,
 	})
-	s.configure("amounts", "limit", "501").Shows("limit is 500.00 EUR")
+	s.configure("amounts", "limit", "501").Shows(msg("authz.limit.exceeded", "limit", "500.00 EUR"))
 }
 
 func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
@@ -158,20 +165,21 @@ func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
 	turin.Hire("Tea", authz.Reception).CheckIn(s.other, "15000", "work0", "Gearbox", "price0", "1500")
 	turin.Drain()
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows("Costs exclude 1 job").Lacks("1,500.00")
+	s.manager.Get("/fleet").Shows(msg("fleet.note.unpriced", "count", "1")).Lacks("1,500.00")
 
 	grant := s.log.Enter(desktest.Turin, "access.granted/1", s.other, fmt.Sprintf(
 		`{"basis":"fleet_contract","grantee":{"member":%q},"purpose":"service","types":"all","expires":%q}`,
 		desktest.Lyon, record.FormatUTC(s.log.Now().AddDate(0, 1, 0))))
 	s.log.Enter(desktest.Turin, "documents.shared/1", s.other, fmt.Sprintf(`{"open":true,"with":{"grant":%q}}`, grant))
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows("Workshop costs 1,900.00 EUR").Lacks("Costs exclude")
+	s.manager.Get("/fleet").Lacks(msg("fleet.note.unpriced")).Labelled(msg("fleet.tile.cost")).
+		ShowsExactly("1,900.00 EUR")
 
 	visit := storetest.Value[string](t, turin.DB, `SELECT leaf FROM records WHERE type = 'service.visit/1'`)
 	s.log.Enter(desktest.Turin, "personal.erased/1", s.other,
 		fmt.Sprintf(`{"basis":"request","fields":["cost"],"record":%q}`, visit))
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows("Workshop costs 400.00 EUR")
+	s.manager.Get("/fleet").Labelled(msg("fleet.tile.cost")).ShowsExactly("400.00 EUR")
 
 	// A service plan does not appear in the vehicle's change feed, so only the scheduled read finds it.
 	s.log.Enter(desktest.Manufacturer, "service.plan/1", s.vin,
@@ -181,7 +189,7 @@ func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
 	})
 	desktest.Must(t, s.garage.Facts.RequestDueReads(t.Context()))
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows("Overdue 1", "missing service may affect the warranty")
+	s.manager.Get("/fleet").Shows(msg("fleet.cover.missed")).Labelled(msg("fleet.overdue")).ShowsExactly("1")
 
 	// Costs stay private even if a vehicle changes hands without a sale on the log.
 	successor := s.garage.PortalUser(s.garage.AddClient("Successor", s.vin), authz.ClientAdministrator)
@@ -191,31 +199,43 @@ func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
 func TestForecastsAndContactList(t *testing.T) {
 	t.Parallel()
 	s := startFleet(t)
-	s.manager.Get(s.card).Shows("Forecasts", "Report damage")
-	s.importPrices("example,Porto,2020,cheap,5\n").Shows("Nothing was imported", "line 42")
-	s.importPrices("", "month", "2999-01", "currency", "money").Shows("earlier month", "currency code")
-	s.manager.Get(s.card+"/forecast").Shows("These are estimates", "59,900 km to 76,100 km", "36,500 km a year",
-		"Next service Between", "180 days No estimate", "market value No estimate")
-	s.importPrices("").Shows("Asking prices (example) EUR 40 1")
-	s.manager.Get(s.card+"/forecast").Shows("20,000.00 EUR", "40 prices of this model", "Asking prices (example)")
-	s.manager.Get("/cars/"+s.other+"/forecast").Shows("mileage No estimate", "market value No estimate")
+	s.manager.Get(s.card).Shows(msg("forecast.title"), msg("damage.report"))
+	s.importPrices("example,Porto,2020,cheap,5\n").Shows(msg("market.file.invalid"), verbatim("line 42"))
+	s.importPrices("", "month", "2999-01", "currency", "money").
+		Shows(msg("market.month.invalid"), msg("market.currency.invalid"))
+	withheld := msg("forecast.withheld")
+	forecast := s.manager.Get(s.card+"/forecast").
+		Shows(msg("forecast.caution"), msg("forecast.distance.range", "low", "59,900 km", "high", "76,100 km"),
+			msg("forecast.distance.basis", "distance", "36,500 km"))
+	forecast.Section(msg("vehicle.next_service")).Shows(msg("forecast.between"))
+	forecast.Section(msg("fleet.table.expected")).Shows(withheld)
+	forecast.Section(msg("forecast.value")).Shows(withheld)
+	imported := s.importPrices("").Row("Asking prices (example)", "EUR")
+	imported.Cell(msg("fleet.column.listings")).ShowsExactly("40")
+	imported.Cell(msg("fleet.column.models")).ShowsExactly("1")
+	s.manager.Get(s.card+"/forecast").Shows("20,000.00 EUR", msg("forecast.value.basis", "count", "40"),
+		"Asking prices (example)")
+	forecast = s.manager.Get("/cars/" + s.other + "/forecast")
+	forecast.Section(msg("forecast.distance")).Shows(withheld)
+	forecast.Section(msg("forecast.value")).Shows(withheld)
 
-	s.clerk.Get("/contacts").Shows("Colis Express", s.vin, "Service ·", "Warranty ends soon").Lacks(s.other)
+	s.clerk.Get("/contacts").Shows("Colis Express", s.vin, msg("fleet.due.service"), msg("fleet.cover.ends")).
+		Lacks(s.other)
 	s.clerk.Post("/contacts/"+s.vin, nil).WantStatus(http.StatusOK).Lacks(s.vin)
 
 	s.log.Enter(desktest.Lyon, "ownership.changed/1", s.vin, `{"kind":"stolen"}`)
 	s.garage.Sync()
-	s.manager.Get(s.card + "/forecast").Shows("market value No estimate")
+	s.manager.Get(s.card + "/forecast").Section(msg("forecast.value")).Shows(withheld)
 	s.clerk.Get("/contacts").Lacks(s.vin)
 }
 
 // checkPhoneLayout checks that tiles leave no empty cell, and that a long menu is easy to tap and hides no content.
 func checkPhoneLayout(b *desktest.Browser) {
 	b.Do(chromedp.EmulateViewport(320, 640))
-	b.Wait(`innerWidth === 320 && document.querySelectorAll(".menu a").length >= 7`)
-	b.Wait(`[...document.querySelectorAll(".menu a")].map((link) => link.getBoundingClientRect()).every((box) =>
+	b.Wait(`innerWidth === 320 && document.querySelectorAll("nav a").length >= 7`)
+	b.Wait(`[...document.querySelectorAll("nav a")].map((link) => link.getBoundingClientRect()).every((box) =>
 		box.width >= 44 && box.height >= 44 && box.right <= innerWidth && box.bottom <= innerHeight)`)
-	b.Wait(`document.querySelector(".menu").offsetHeight <=
+	b.Wait(`document.querySelector("nav").offsetHeight <=
 		parseFloat(getComputedStyle(document.querySelector("footer")).paddingBottom)`)
 	b.Eval(`String(document.querySelector(".tiles > :last-child:nth-child(even)")?.remove())`)
 	b.Wait(`document.querySelector(".tiles > :last-child").offsetWidth === document.querySelector(".tiles").clientWidth`)
@@ -229,22 +249,22 @@ func TestFleetPagesInBrowser_Long(t *testing.T) {
 	b.As(s.manager)
 	b.Open("/fleet/settings")
 	b.Fill("#amounts-downtime", "120")
-	b.Click(".action-form button.main")
-	b.See("have been saved")
+	b.Click(`form:has([value=amounts]) button`)
+	b.See(msg("fleet.saved"))
 	b.Open("/fleet")
-	b.See("at your daily rate")
+	b.See(msg("fleet.tile.downtime"))
 	b.Inspect("fleet")
 	checkPhoneLayout(b)
 	b.Eval(fmt.Sprintf(`document.querySelector("#filter-workshop").value = %q`, desktest.Turin))
-	b.Click(".fleet-filters button")
-	b.See("Limited to: Officina di Torino")
+	b.Click(b.Button(msg("fleet.show")))
+	b.See(msg("fleet.note.filter", "selection", "Officina di Torino (example)"))
 	b.Open(s.card + "/forecast")
 	b.Inspect("forecast")
 	b.Open(s.card + "/damage")
 	b.Fill("#report-text", "The rear door does not lock.")
 	b.Upload("#report-photo", "door.jpg", desktest.JPEG(t, 400, 300))
-	b.Click(".action-form button.main")
-	b.See("Waiting for the dealer.")
+	b.Click(b.Button(msg("damage.send")))
+	b.See(msg("damage.waiting"))
 	b.Wait(`document.querySelector("main img").naturalWidth == 400`)
 	b.Inspect("damage")
 	b.As(s.clerk)

@@ -48,6 +48,8 @@ func seedFleet(t testing.TB, size int) (*desktest.User, fleetTotals) {
 	return d.PortalUser(client, authz.ClientAdministrator), want
 }
 
+func sheetName(table string) string { return i18n.M("fleet.table." + table).String() }
+
 func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts {
 	facts := &vehiclefacts.Facts{
 		VIN: desktest.VIN(n), Model: fmt.Sprint("Model ", n%7), Verdict: buyer.Yes,
@@ -68,20 +70,20 @@ func syntheticFacts(n int, now time.Time, want fleetTotals) *vehiclefacts.Facts 
 			if quarter < 8 {
 				continue
 			}
-			for sheet, row := range map[string]string{
-				"By model": facts.Model, "By component": work, "By workshop": workshop, "Vehicles": facts.VIN, "Jobs": facts.VIN,
+			for table, row := range map[string]string{
+				"models": facts.Model, "components": work, "workshops": workshop, "vehicles": facts.VIN, "work": facts.VIN,
 			} {
-				want[[3]string{sheet, row, "Cost (" + currency + ")"}] += cost
+				want[[3]string{sheetName(table), row, i18n.M("fleet.column.cost", "currency", currency).String()}] += cost
 			}
 		}
 		if facts.Visits = append(facts.Visits, visit); quarter >= 8 {
-			want[[3]string{"By workshop", workshop, "Downtime (days)"}] += 75
+			want[[3]string{sheetName("workshops"), workshop, i18n.M("fleet.column.downtime").String()}] += 75
 		}
 	}
 	if n%50 == 0 {
 		stay := fleet.Stay{Workshop: desktest.Turin, From: now.Add(-48 * time.Hour), State: "in_progress"}
 		facts.Stays = append(facts.Stays, stay)
-		want[[3]string{"In a workshop now", facts.VIN, "Downtime (days)"}] = 200
+		want[[3]string{sheetName("stays"), facts.VIN, i18n.M("fleet.column.downtime").String()}] = 200
 	}
 	return facts
 }
@@ -99,7 +101,7 @@ func checkWorkbook(t testing.TB, user *desktest.User, want fleetTotals) {
 			for i, cell := range row {
 				if value, err := strconv.ParseFloat(cell, 64); err == nil {
 					got[[3]string{sheet, row[0], rows[0][i]}] += int64(math.Round(value * 100))
-				} else if rows[0][i] == "Date" {
+				} else if rows[0][i] == i18n.M("fleet.column.date").String() {
 					t.Fatalf("%s: the date %q is stored as text", sheet, cell)
 				}
 			}
@@ -118,13 +120,14 @@ func TestFleetTotalsMatchIndependentSums_Long(t *testing.T) {
 	user.Desk.Stop() // discards the cache, so that the stored facts are used
 	user.Desk.Start()
 	checkWorkbook(t, user, want)
-	if listed := followPages(user, "/fleet?table=vehicles", `href="/cars/(\w+)"`); len(slices.Compact(listed)) != 130 {
+	if listed := followPages(user, "/fleet?table=vehicles", vehicleLinks); len(slices.Compact(listed)) != 130 {
 		t.Errorf("the pages list %d vehicles, want 130", len(listed))
 	}
-	user.Get("/cars/"+desktest.VIN(1)+"/forecast").Shows("About", "repairs across 130 vehicles")
+	user.Get("/cars/"+desktest.VIN(1)+"/forecast").
+		Shows(msg("forecast.percent"), msg("forecast.repairs.peers", "vehicles", "130"))
 	for _, language := range i18n.Languages {
 		user.Header.Set("Accept-Language", string(language))
-		user.Get("/fleet").Lacks("⟦")
+		user.Get("/fleet").WantLanguage(language)
 	}
 	if file := user.Get("/fleet/export?format=pdf").HTML; !strings.HasPrefix(file, "%PDF-") {
 		t.Errorf("the PDF export begins with %.20q", file)

@@ -3,7 +3,6 @@ package app_test
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -74,22 +73,22 @@ func fillRecord(u *desktest.User, name, vin string, fields ...string) *desktest.
 	u.Desk.Model.Invalidate(vin)
 	blank := u.Get("/record/" + name + "?vin=" + vin)
 	values := blank.Form("do=" + name)
-	for _, match := range regexp.MustCompile(`name="targets" value="([^"]+)"`).FindAllStringSubmatch(blank.HTML, -1) {
-		values.Add("targets", match[1])
+	for _, target := range blank.Values("targets") {
+		values.Add("targets", target)
 	}
 	return sendCaseForm(u, blank.Path, values, fields...)
 }
 
 // confirmRecord confirms a review, and waits until the log has the records and their files.
 func confirmRecord(u *desktest.User, review *desktest.Page) *desktest.Page {
-	if review.Shows("Check before signing").Status != http.StatusOK {
+	if review.Shows(msg("record.review.heading")).Status != http.StatusOK {
 		return review
 	}
 	values := review.Form("reviewed")
 	signed := u.Post(review.Path, values)
 	u.Desk.Drain()
 	path, _, _ := strings.Cut(review.Path, "?")
-	u.Get(path + "?typed=" + values.Get("id")).Shows("The log has accepted")
+	u.Get(path + "?typed=" + values.Get("id")).Shows(msg("record.done"))
 	return signed
 }
 

@@ -108,15 +108,18 @@ func TestMigrationFromRelease(t *testing.T) {
 	// The migration needs no node.
 	d := f.log.Desk(desktest.Lyon, func(cfg *app.Config) { cfg.Dir = f.path("desk") })
 	ada := f.signIn(t, d, "ada")
-	ada.Get(visit("closed")).Shows("It is on the log.", "Brakes Pads 731.45 EUR Wash Oil change 89.00 EUR", "Ada Exemple")
-	ada.Get(visit("open")).Shows("84,210 km Corrected from 48,210 km")
-	ada.Get(visit("queued")).Shows("Saved here", "255.50 EUR")
-	ada.Get(visit("refused")).Shows("The log refused", "420.00 EUR")
+	closed := ada.Get(visit("closed")).Shows(msg("visit.accepted"), "Ada Exemple")
+	closed.Row(verbatim("Brakes"), "Pads", "731.45 EUR")
+	closed.Row("Wash").Lacks("EUR")
+	closed.Row(verbatim("Oil change"), "89.00 EUR")
+	ada.Get(visit("open")).Shows("84,210 km", msg("visit.corrected", "mileage", "48,210 km"))
+	ada.Get(visit("queued")).Shows(msg("visit.saved.pending"), "255.50 EUR")
+	ada.Get(visit("refused")).Shows(msg("visit.saved.refused"), "420.00 EUR")
 	wantFields(t, ada.Get(visit("draft")), "work0", "Clutch", "price0", "640")
-	caseDraft := ada.Get("/").Shows(desktest.VIN(2), desktest.VIN(3)).Find(`href="([^"]+typed=[^"]+)"`)
+	caseDraft := ada.Get("/").Shows(desktest.VIN(2), desktest.VIN(3)).URL(`.+typed=.+`)
 	f.signInWithPasskey(t, d).Get("/").Shows("Ada Exemple")
-	f.signIn(t, d, "leaver").Get("/").Lacks("Sign out")
-	d.Visitor().Get("/join?code=" + f.manifest["invitation"]).Find(`id="secret"`)
+	f.signIn(t, d, "leaver").Get("/").Lacks(msg("layout.sign_out"))
+	d.Visitor().Get("/join?code=" + f.manifest["invitation"]).Field(msg("auth.code"))
 	if ben, err := d.Auth.Lookup(t.Context(), 2); err != nil || ben.Limit.String() != "500.00 EUR" {
 		t.Errorf("account 2 is %+v (%v)", ben, err)
 	}
@@ -125,9 +128,9 @@ func TestMigrationFromRelease(t *testing.T) {
 	d.Drain()
 	wantRecords(t, f.log, desktest.VIN(5), "odometer.reading", "service.visit")
 	for _, name := range []string{"closed", "open", "draft", "queued", "refused"} {
-		ada.Get(file(name)).Shows("% " + name)
+		ada.Get(file(name)).Shows(verbatim("% " + name))
 	}
-	ada.WaitFor(visit("erased"), "Price erased")
+	ada.WaitFor(visit("erased"), msg("visit.price.erased"))
 	ada.Get("/cars/" + desktest.VIN(1)).Shows("820.45 EUR")
 	f.signIn(t, d, "odile").Get("/cars").Shows(desktest.VIN(1)).Lacks(desktest.VIN(2))
 	ada.CheckIn(desktest.VIN(7), "7000") // signs with the migrated key

@@ -28,11 +28,13 @@ func openShop(t *testing.T, admin *desktest.User, vins ...string) int64 {
 	upload := func(path, action, file string) *desktest.Page {
 		return admin.PostFiles(path, admin.Get(path).Form("do="+action), map[string][]byte{"file": []byte(file)})
 	}
-	upload("/parts/pricing", "import", partsCatalogue+"X,Y,free,,\n").Shows("Row 5, column price")
+	upload("/parts/pricing", "import", partsCatalogue+"X,Y,free,,\n").
+		Shows(msg("form.table.cell", "row", "5", "column", verbatim("price")))
 	upload("/parts/pricing", "import", partsCatalogue).WantStatus(http.StatusOK)
 	takeStep(admin, "/parts/pricing", "discount", "client", fmt.Sprint(company), "discount", "10 %").Shows("10%")
-	takeStep(admin, "/parts/stock", "warehouse", "name", "Central", "days", "1").Shows("1 working day")
-	upload("/parts/stock", "book", "warehouse,number,quantity\nCentral,4106R,2\n").Shows("Stock booked")
+	takeStep(admin, "/parts/stock", "warehouse", "name", "Central", "days", "1").
+		Shows(msg("parts.working_days", "count", "1"))
+	upload("/parts/stock", "book", "warehouse,number,quantity\nCentral,4106R,2\n").Shows(msg("audit.parts.booked"))
 	return company
 }
 
@@ -72,49 +74,52 @@ func TestPartsOrderInABrowser_Long(t *testing.T) {
 	takeStep(manager, "/parts/settings", "limit", "limit", "100").Shows("100.00 EUR")
 	takeStep(admin, "/parts/settings", "tariff", "method", "courier", "fee", "5", "days", "1")
 
-	b.visit(buyer, "/parts/settings", "API tokens")
-	b.send("pin", "Orders Warehouse Warranty Reports Settings Cart", "shortcuts", "cart")
+	b.visit(buyer, "/parts/settings", msg("parts.tokens"))
+	b.send("pin", msg("parts.cart"), "shortcuts", "cart")
+	b.See(msg("parts.orders"), msg("parts.warehouse"), msg("parts.warranty"), msg("parts.reports"), msg("parts.settings"))
+	b.Wait(`location.pathname === "/"`)
 	b.Inspect("parts-home")
 	b.Click(`#areas [href="/parts"]`)
 	b.See("Van brake pads")
 	b.Fill("#filter-vin", vin)
-	b.Click(".shop-filter button")
-	b.See("Parts for Renault Clio (2021)")
-	buyer.Get("/parts?vin=" + vin).Shows("45.00 EUR").Lacks("Van brake pads").Find("Oil filter &lt;b&gt;")
+	b.Click(b.Button(msg("search.submit")))
+	b.See(msg("parts.for_model", "model", "Renault Clio (2021)"))
+	buyer.Get("/parts?vin="+vin).Shows("45.00 EUR", "Oil filter <b>").Lacks("Van brake pads")
 	b.Inspect("parts-search")
 	b.Click(`[href^="/parts/items/4106r"]`)
-	b.send("add", "Change quantities", "quantity", "3")
+	b.send("add", msg("parts.do.quantities"), "quantity", "3")
 
 	takeStep(admin, "/parts/pricing", "discount", "discount", "8")
 	courier := []string{"method", "courier", "address", "1 quai Exemple, Lyon"}
-	b.send("checkout", "is now 46.00 EUR", courier...)
+	b.send("checkout", msg("parts.error.price", "price", "46.00 EUR"), courier...)
 	b.Inspect("parts-cart")
 	b.send("accept", "46.00 EUR")
-	b.send("checkout", "This order will need approval", courier...)
-	order := b.send("checkout", "Awaiting approval")
+	b.send("checkout", msg("parts.test_order.approval"), courier...)
+	order := b.send("checkout", msg("parts.state.awaiting_approval"))
 	b.visit(manager, order, "143.00 EUR")
-	b.send("approve", "Confirmed")
-	promise := buyer.Get(order).Find(`(?s)Order approved.*?href="(/receipts/\d+)"`)
+	b.send("approve", msg("parts.state.confirmed"))
+	promise := buyer.Get(order).Row(msg("audit.parts.approved")).URL(`^/receipts/\d+$`)
 
-	b.visit(admin, order, "Back order: 1")
-	b.send("ship", "Partly shipped")
+	b.visit(admin, order, msg("parts.share", "name", msg("parts.back_order"), "value", "1"))
+	b.send("ship", msg("parts.state.partly_shipped"))
 	b.Open("/parts/items/4106r")
-	b.send("book", "Stock booked")
-	buyer.Get("/").Shows("Stock of 41 06 R has arrived")
+	b.send("book", msg("audit.parts.booked"))
+	buyer.Get("/").Shows(msg("parts.notify.arrived", "part", "41 06 R"))
 	b.Open(order)
-	b.send("ship", "Shipped: 3")
+	b.send("ship", msg("parts.share", "name", msg("parts.state.shipped"), "value", "3"))
 	b.Inspect("parts-order")
 	for invoice, total := range map[string]string{"/invoices/1": "116.40 EUR", "/invoices/2": "55.20 EUR"} {
 		b.visit(admin, invoice, total)
-		b.send("payment", "Settled")
+		b.send("payment", msg("billing.settled"))
 	}
 
-	b.visit(buyer, order, "Shipment 2")
-	b.send("deliver", "Parts delivered")
-	request := b.send("return", "Return R-1", "description", "One set too many.", "attachment", evidencePDF)
+	b.visit(buyer, order, msg("parts.shipment_title", "number", "2"))
+	b.send("deliver", msg("audit.parts.delivered"))
+	request := b.send("return", msg("parts.return_title", "number", "R-1"), "description", "One set too many.",
+		"attachment", evidencePDF)
 	b.visit(admin, request, "One set too many.")
-	b.send("advance", "Parts request updated", "state", "credited")
-	manager.Get(order).Shows("Credit note")
+	b.send("advance", msg("audit.parts.request_updated"), "state", "credited")
+	manager.Get(order).Shows(msg("billing.kind.credit"))
 	manager.Get("/billing").Shows("-55.20 EUR")
 
 	rival := d.PortalUser(d.AddClient("Rival"), authz.ClientAdministrator)
@@ -122,8 +127,8 @@ func TestPartsOrderInABrowser_Long(t *testing.T) {
 		buyer.Get(target)
 		rival.Try(target).WantStatus(http.StatusNotFound)
 	}
-	rival.Get("/parts/items/4106r").Shows("50.00 EUR").Lacks("46.00", "Stock movements")
-	rival.Try("/parts?vin=" + vin).Shows("Enter the model and year").Lacks("Clio")
+	rival.Get("/parts/items/4106r").Shows("50.00 EUR").Lacks("46.00", msg("parts.movements"))
+	rival.Try("/parts?vin=" + vin).Shows(msg("parts.error.model")).Lacks("Clio")
 	verifyPromiseOffline(t, d, buyer.Get(promise+"/file").HTML)
 }
 
@@ -152,7 +157,8 @@ func TestWornAndWarrantyParts(t *testing.T) {
 		`{"source": "workshop", "tool": "Gauge", "brake_pad_wear": {"fl": 85, "rl": 20}}`)
 	fleet := p.garage.PortalUser(openShop(t, p.garage.Hire("Bo", authz.Administrator), p.vin), authz.ClientCustomer)
 	p.garage.Sync()
-	proposal := fleet.WaitFor("/parts/proposals", "Front brake pads").Lacks("Rear brake pads").Find(`href="(/parts\?[^"]+)"`)
+	proposal := fleet.WaitFor("/parts/proposals", msg("parts.wear.front_pads")).Lacks(msg("parts.wear.rear_pads")).
+		URL(`^/parts\?.+`)
 	fleet.Get(proposal).Shows("41 06 R").Lacks("41 07 R", "15 20 R")
 	order := orderPads(fleet, p.vin).Path
 	p.clerk.Get("/parts/proposals").Lacks(p.vin)
@@ -166,10 +172,10 @@ func TestWornAndWarrantyParts(t *testing.T) {
 		return takeStep(p.clerk, order, "deliver").Path
 	}
 	order = supply(p.vin)
-	takeStep(p.clerk, order, "fit").Shows("no open repair order")
+	takeStep(p.clerk, order, "fit").Shows(msg("parts.error.no_repair"))
 	repair := p.clerk.CheckIn(p.vin, "40100", "do", "save").Path
-	takeStep(p.clerk, order, "fit").Lacks("Add to the repair order")
-	p.clerk.Get(repair).Shows("Front brake pads", "50.00 EUR")
+	takeStep(p.clerk, order, "fit").Lacks(msg("parts.do.fit"))
+	p.clerk.Get(repair).Shows(verbatim("Front brake pads"), "50.00 EUR")
 	supply(p.vin)
 	p.clerk.Get(repair).Shows("100.00 EUR")
 
@@ -179,7 +185,9 @@ func TestWornAndWarrantyParts(t *testing.T) {
 	p.fileClaim().WantStatus(http.StatusOK)
 	orderPads(dealer, p.vin, "warranty", "yes").WantStatus(http.StatusUnprocessableEntity)
 	claim := p.fileClaim("order", "W-2", "parts", "yes", "file:specialist_report", evidencePDF).Path
-	order = orderPads(dealer, p.vin, "warranty", "yes").Shows("Warranty review", "VAT 0.00 EUR").Path
-	takeStep(p.support, order, "approve").Shows("Confirmed").Find(regexp.QuoteMeta(claim))
+	free := orderPads(dealer, p.vin, "warranty", "yes").Shows(msg("parts.state.warranty_review"))
+	free.Labelled(msg("parts.total")).ShowsExactly("0.00 EUR")
+	order = free.Path
+	takeStep(p.support, order, "approve").Shows(msg("parts.state.confirmed")).URL(regexp.QuoteMeta(claim))
 	dealer.Get("/parts/warranty").Shows("P-1")
 }

@@ -44,7 +44,7 @@ func (c apiClient) call(pattern, key, body string, status int, want string) {
 	// This is the content type that curl sends by default.
 	page := c.user.Do(method, "/api/v1"+routeWildcard.ReplaceAllString(target, "1"), "application/x-www-form-urlencoded",
 		strings.NewReader(body))
-	if page.Status != status || !strings.Contains(page.HTML, want) {
+	if page.Status != status || !page.Has(want) {
 		c.t.Errorf("%s: got %d %s, want %d with %s", pattern, page.Status, page.HTML, status, want)
 	}
 	if strings.HasPrefix(page.HTML, "<?xml") {
@@ -71,7 +71,8 @@ func TestPartsAPI(t *testing.T) {
 	rival := newAPIClient(t, d.PortalUser(d.AddClient("Rival"), authz.ClientAdministrator), buying...)
 	seller := newAPIClient(t, d.Hire("Mia", authz.Support), "catalogue:write", "stock:write", "orders:write")
 
-	seller.call("PUT /catalogue", "", "number,name,price\nA,B,x\n", 422, "Row 2, column price")
+	seller.call("PUT /catalogue", "", "number,name,price\nA,B,x\n", 422,
+		msg("form.table.cell", "row", "2", "column", verbatim("price")))
 	seller.call("PATCH /catalogue", "", "number,name,price\nA,Bolt,1\n", 200, `"listed":4`)
 	seller.call("GET /orders", "", "", 403, "orders:read")
 	buyer.call("PUT /catalogue", "", partsCatalogue, 403, "catalogue:write")

@@ -73,11 +73,11 @@ func recordCustomerData(t *testing.T, admin *desktest.User, vin string) routeIDs
 	admin.SaveVisit(visit)
 	d.Drain()
 	d.Sync()
-	document := admin.Get("/cars/" + vin).Find(`/documents/(\w+/\d+)`)
+	document := admin.Get("/cars/" + vin).URL(`/documents/(\w+/\d+)`)
 
 	disputePath := "/cars/" + vin + "/open/dispute"
 	blank := admin.Get(disputePath)
-	dispute := admin.Post(disputePath, blank.Form("do=dispute", "targets", blank.Find(`name="targets" value="(\w+)`),
+	dispute := admin.Post(disputePath, blank.Form("do=dispute", "targets", blank.Values("targets")[0],
 		"claim", "other", "say", "Odile doubts it", "for", "self", "arbitrator", desktest.Arbitration))
 	d.Drain()
 	d.Sync()
@@ -92,9 +92,9 @@ func recordCustomerData(t *testing.T, admin *desktest.User, vin string) routeIDs
 		"form": "reading", "campaign": desktest.Campaign,
 		"vin": vin, "id": visit.Get("id"), "paper": attachment.HTML, "what": "dispute",
 		"leaf": path.Dir(document), "number": path.Base(document), "case": path.Base(dispute.Path),
-		"customer":    admin.Get("/customers").Find(`href="/customers/(\w+)"`),
-		"application": admin.Get("/clients").Find(`/applications/(\d+)`),
-		"invitation":  admin.Get("/people").Find(`/invitations/(\d+)`),
+		"customer":    admin.Get("/customers").URL(`^/customers/(\w+)$`),
+		"application": admin.Get("/clients").URL(`/applications/(\d+)`),
+		"invitation":  admin.Get("/people").URL(`/invitations/(\d+)`),
 		"no":          addCustomerAccount(d, "Odile", vin).Actor(),
 		"passkey":     "1", // auth.TestRemovePasskey covers another user's passkey
 	}
@@ -161,9 +161,8 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 				page.Lacks("731.45")
 			}
 		}
-		menu := user.Try("/account").Find(`(?s)<nav.*?</nav>`)
-		for _, link := range regexp.MustCompile(`href="([^"]*)"`).FindAllStringSubmatch(menu, -1) {
-			user.Get(link[1])
+		for _, link := range user.Try("/account").Menu().URLs(`.*`) {
+			user.Get(link)
 		}
 	}
 	for _, pattern := range protected {

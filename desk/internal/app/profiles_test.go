@@ -29,41 +29,43 @@ func TestProfileReviewAndMergeInBrowser_Long(t *testing.T) {
 		"service_type":"maintenance"}`, d.Cluster.Reading(desktest.Lyon, desktest.VIN(1), 84211, 0)))
 	d.Sync()
 	importFile(admin, "survey", "id,date,name,phone,score,comment\n"+
-		"1,2026-05-04,Odile Exemple,+33 6 39 98 12 34,2,<b>Ready two hours late</b>").Shows("New customers: 0")
+		"1,2026-05-04,Odile Exemple,+33 6 39 98 12 34,2,<b>Ready two hours late</b>").
+		Shows(msg("factimport.customers", "created", "0"))
 	importFile(finance, "finance", "id;date;customer_id;name;phone;product;amount\n"+
-		"L-7;31.01.2026;F-12;O. Exemple;0639981234;Lease;1.310,50").Shows("To be reviewed: 1")
-	admin.WaitFor("/profiles/1", "Workshop visit").Lacks("Lease")
+		"L-7;31.01.2026;F-12;O. Exemple;0639981234;Lease;1.310,50").Shows(msg("factimport.customers", "uncertain", "1"))
+	admin.WaitFor("/profiles/1", msg("profiles.vehicle.visited")).Lacks(verbatim("Lease"))
 
 	b.As(admin)
 	b.Open("/customers")
 	b.Click(`a[href="/matches"]`)
-	b.See("Same email address or phone number")
+	b.See(msg("identity.reason.address"))
 	b.Inspect("matches")
 	b.Click(`a[href="/matches/1/2"]`)
-	b.See("Different people")
+	b.See(msg("identity.different"))
 	b.Inspect("match")
 	b.Click(`form:has([value=merge]) button`)
-	b.See("Undo the merge")
+	b.See(msg("identity.undo"))
 	b.Inspect("merges")
 	staff := admin.Get("/profiles/2/consent")
 	admin.Post(staff.Path, staff.Form("do=grant", "purpose", "marketing", "channel", "post", "source", "Order form",
-		"expires", "2001-01-01")).WantStatus(http.StatusUnprocessableEntity).Shows("after the decision")
+		"expires", "2001-01-01")).WantStatus(http.StatusUnprocessableEntity).Shows(msg("consent.error.expires"))
 	admin.Post(staff.Path, staff.Form("do=grant", "purpose", "marketing", "channel", "post", "source", "Order form")).
-		Shows("Marketing and offers (Post)", "Given; expires on", "Source: Order form", "I agree that")
+		Shows(msg("consent.scope", "purpose", msg("purpose.marketing"), "channels", msg("consent.channel.post")),
+			msg("consent.granted"), msg("consent.origin", "source", verbatim("Order form")), msg("consent.wording.grant"))
 	b.Click(`a[href="/profiles/1"]`)
-	for _, text := range []string{"<b>Ready two hours late</b>", "1,310.50 EUR", "from panel, ID L-7", "Workshop visit"} {
-		b.See(text)
-	}
+	b.See("<b>Ready two hours late</b>", "1,310.50 EUR", msg("profiles.source", "source", "panel", "id", "L-7"),
+		msg("profiles.vehicle.visited"))
 	b.Inspect("profile")
-	finance.Get("/profiles/2").Shows("Odile Exemple", "Lease", "F-12").Lacks("two hours", desktest.VIN(1), "Marketing")
+	finance.Get("/profiles/2").Shows("Odile Exemple", verbatim("Lease"), "F-12").Lacks("two hours", desktest.VIN(1),
+		msg("function.marketing"), msg("function.intelligence"), msg("purpose.marketing"))
 	admin.Try("/clients/2").WantStatus(http.StatusNotFound)
 
 	admin.Post("/matches/1", admin.Get("/matches/1").Form("do=undo", "duplicate", "2")).Lacks("O. Exemple")
-	admin.Get("/profiles/1").Lacks("Lease", "Marketing and offers")
+	admin.Get("/profiles/1").Lacks(verbatim("Lease"), msg("purpose.marketing"))
 	finance.Try("/profiles/1").WantStatus(http.StatusNotFound)
 	importFile(finance, "finance", "id,date,name\n2,2026-05-04,Odile Exemple")
-	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=dismiss")).Shows("There are none.")
-	admin.Post("/matches/1", admin.Get("/matches/1").Form("do=compare", "other", "3")).Shows("Compare the records")
+	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=dismiss")).Shows(msg("billing.none"))
+	admin.Post("/matches/1", admin.Get("/matches/1").Form("do=compare", "other", "3")).Shows(msg("identity.compare"))
 }
 
 func TestFactsAndConsentsAPI(t *testing.T) {
@@ -87,9 +89,10 @@ func TestFactsAndConsentsAPI(t *testing.T) {
 	}
 	c.call("POST /facts", "a", surveys("survey", `"score": "4"`), 409, "desk_conflict")
 	const file = "id,date,customer_id,score\n2,05/05/2026,C-1,3\n3,06/05/2026,C-1,5"
-	c.call("POST /facts/file?kind=survey&source=panel", "b", file, 422, "Row 3, column date")
+	c.call("POST /facts/file?kind=survey&source=panel", "b", file, 422,
+		msg("form.table.cell", "row", "3", "column", verbatim("date")))
 	c.call("POST /facts/file?kind=survey&source=panel&dates=dmy", "b", file, 200, `"stored":1,"unchanged":1`)
-	user.Get("/facts/survey").Shows("6 May 2026", "Customer 1")
+	user.Get("/facts/survey").Shows("6 May 2026", msg("profiles.number", "customer", "1"))
 
 	const decision = `{"source": "panel", "items": [{"id": "1", "customer": "1", "date": "2026-05-04", "purpose": "service",
 		"channels": ["email"], "wording": "Call me", %s}]}`
@@ -102,7 +105,7 @@ func TestFactsAndConsentsAPI(t *testing.T) {
 	c.call("POST /consents", "c", grant, 200, `"stored":1`)
 	c.call("POST /consents/file?source=panel", "d", withdrawal, 200, `"stored":1`)
 	d.AddUser(authz.Principal{Name: "Cy", Role: authz.Reception}).Get("/profiles/1/consent").
-		Shows("Withdrawn", "Stop", "5 May 2026", "Marketing Intelligence")
+		Shows(msg("consent.withdrawn"), verbatim("Stop"), "5 May 2026", msg("function.intelligence"))
 
 	d.PortalVisitor().Get("/api/v1/openapi.json").Lacks("/facts")
 	takeStep(user, "/tokens", "revoke")
@@ -126,15 +129,16 @@ func TestExportAndErasureCoverMergedRecords(t *testing.T) {
 		"consent": "id,date,customer_id,purpose,channels,granted,expires,wording\n" +
 			"row-gamma,2026-05-04,person-beta,service,phone,yes,2099-01-01,Ring me after six",
 	}
-	importFile(intelligence, "survey", files["survey"]).Shows("Stored: 2")
-	importFile(intelligence, "consent", files["consent"]).Shows("Stored: 1")
+	importFile(intelligence, "survey", files["survey"]).Shows(msg("factimport.rows", "stored", "2"))
+	importFile(intelligence, "consent", files["consent"]).Shows(msg("factimport.rows", "stored", "1"))
 	deliverSurveys(admin)
 	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=merge", "retain", "3")).
-		WantStatus(http.StatusUnprocessableEntity).Shows("must be the retained one")
+		WantStatus(http.StatusUnprocessableEntity).Shows(msg("identity.error.portal"))
 	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=merge")).Shows("Maidenname")
 	owner.Post("/consent", owner.Get("/consent").Form("do=grant", "purpose", "research", "channel", "post"))
-	owner.Get("/consent").Shows("Research and statistics (Post)", "for 24 months", "Source: portal").Lacks("after six")
-	receipt := owner.Get("/sharing").Find(`/receipts/\d+`) // of the hand-over under the duplicate's number
+	owner.Get("/consent").Shows(msg("consent.scope", "purpose", msg("purpose.research"), "channels",
+		msg("consent.channel.post")), msg("consent.wording.grant", "months", "24"), msg("consent.origin", "source", verbatim("portal"))).Lacks("after six")
+	receipt := owner.Get("/sharing").URL(`/receipts/\d+`) // of the hand-over under the duplicate's number
 	owner.Get(receipt)
 	stranger.Try(receipt).WantStatus(http.StatusNotFound)
 
@@ -152,10 +156,10 @@ func TestExportAndErasureCoverMergedRecords(t *testing.T) {
 	wantStoredIn(t, d, "after six", "event_leaves")
 	owner.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).WantStatus(http.StatusOK)
 	for kind, file := range files {
-		importFile(intelligence, kind, file).Shows("Stored: 0. Unchanged: 0.")
+		importFile(intelligence, kind, file).Shows(msg("factimport.rows", "stored", "0", "unchanged", "0"))
 	}
 	for _, value := range append(personal, "person-alpha", "row-alpha", "row-gamma", "after six") {
 		wantStoredIn(t, d, value)
 	}
-	admin.Get("/inbox").Shows("Customer 3 has been erased")
+	admin.Get("/inbox").Shows(msg("flows.notice.erased", "customer", "3"))
 }

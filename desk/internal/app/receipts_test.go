@@ -58,11 +58,11 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 
 	// Events are anchored in the background once the signing key has been registered.
 	first, erased := issueInvoice(t, d, vans), issueInvoice(t, d, d.AddClient("Odile"))
-	ada.Try(receiptURL(first)).Shows("registers the portal’s key")
+	ada.Try(receiptURL(first)).Shows(msg("receipts.no_key"))
 	d.RegisterPortalKey()
 	d.Stop()
 	d.Start()
-	ada.WaitFor(receipts.Path(first.Receipt), "Anchored on the log")
+	ada.WaitFor(receipts.Path(first.Receipt), msg("receipts.anchored"))
 	desktest.Must(t, d.Customers.Erase(t.Context(), ada.Principal, erased.Customer))
 	ada.Try(receiptURL(erased)).WantStatus(http.StatusGone)
 	ada.Get(fmt.Sprint("/billing/", erased.Customer)).Shows(erased.Number)
@@ -74,7 +74,7 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 	// A crash between submitting an anchor and confirming it must not be reported as a gap.
 	storetest.Update(t, d.DB, func(tx *store.Tx) error { return tx.Exec(`UPDATE anchors SET sequence = NULL`) })
 	download(first)
-	ada.Get("/billing").Lacks("restored")
+	ada.Get("/billing").Lacks(msg("receipts.gap"))
 
 	// The desk is restored from a backup that lacks three invoices.
 	d.Stop()
@@ -89,7 +89,7 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 	d.Stop()
 	d.Config.Dir = stale
 	d.Start()
-	ada.WaitFor("/billing", "lacks the events of anchors 3 to")
+	ada.WaitFor("/billing", msg("receipts.gap", "first", "3"))
 	next := issueInvoice(t, d, vans)
 	if !strings.Contains(next.Number, "-R") || !strings.Contains(download(next), "previous") {
 		t.Errorf("%s reuses a number, or its anchor has no predecessor", next.Number)

@@ -23,18 +23,22 @@ func TestRecordIsSignedOnceAndOnlyAsReviewed(t *testing.T) {
 	clerk := d.Hire("Ada", authz.Reception)
 	d.Cluster.Reading(desktest.Lyon, vin, 48_210, 30)
 
-	fillRecord(clerk, "modification", vin, "kind", "rocket", "description", "Ring 06 39 98 12 34", "day", "2999-01-01",
+	invalid := fillRecord(clerk, "modification", vin, "kind", "rocket", "description", "Ring 06 39 98 12 34", "day",
+		"2999-01-01",
 		"odometer_effect_permille", "1e9").WantStatus(http.StatusUnprocessableEntity).
-		Shows("Ring 06 39", "must not be in the future", "from -50 to 100").
-		Find(`(?s)kind-error.*description-error.*by-error`)
-	review := fillRecord(clerk, "sale", vin, "kind", "resale", "km", "4,900").Shows("4,900 km", "less than an earlier")
-	review = clerk.Post(review.Path, review.Form("reviewed", "km", "49,000")).Shows("Check before signing", "49,000 km")
+		Shows("Ring 06 39", msg("record.error.future"), msg("record.error.number", "min", "-50", "max", "100"))
+	for _, label := range []string{"field.kind", "field.description", "field.by"} {
+		invalid.Field(msg(label)).Attr("aria-invalid")
+	}
+	review := fillRecord(clerk, "sale", vin, "kind", "resale", "km", "4,900").Shows("4,900 km", msg("visit.warning.drop"))
+	review = clerk.Post(review.Path, review.Form("reviewed", "km", "49,000")).
+		Shows(msg("record.review.heading"), "49,000 km")
 	wantRows(t, d, 0, "records")
 	values := review.Form("reviewed")
 	postConcurrently(t, clerk, review.Path, values, review.Path)
 	d.Drain()
 	wantRows(t, d, 2, "records WHERE state = 'accepted'")
-	d.Hire("Bea", authz.Reception).Get(review.Path+"?typed="+values.Get("id")).Lacks("accepted", "49,000")
+	d.Hire("Bea", authz.Reception).Get(review.Path+"?typed="+values.Get("id")).Lacks(msg("record.done"), "49,000")
 
 	admin := d.AddUser(authz.Principal{Name: "Eve", Role: authz.Administrator})
 	desktest.Must(t, d.Customers.Register(t.Context(), admin.Principal, customers.CheckIn{VIN: vin, Name: "Odile"}, 0))
@@ -44,11 +48,11 @@ func TestRecordIsSignedOnceAndOnlyAsReviewed(t *testing.T) {
 	wantRows(t, d, 0, "drafts WHERE instr(fields, 'AB-123-CD')")
 
 	d.Cluster.Stop()
-	review = fillRecord(clerk, "owner", vin, "kind", "scrapped").Shows("The log is unavailable")
-	queued := clerk.Post(review.Path, review.Form("reviewed")).Shows("Saved here")
+	review = fillRecord(clerk, "owner", vin, "kind", "scrapped").Shows(msg("record.unchecked"))
+	queued := clerk.Post(review.Path, review.Form("reviewed")).Shows(msg("queued.title"))
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
-	clerk.WaitFor(queued.Path, "The log has accepted 1 record.")
+	clerk.WaitFor(queued.Path, msg("record.done", "count", "1"))
 }
 
 func TestImportIsPreviewedAndSignedOnce(t *testing.T) {
@@ -60,17 +64,21 @@ func TestImportIsPreviewedAndSignedOnce(t *testing.T) {
 			"map", "order_no=wo, service_type=repair, work_type=did, pay=customer, cost=sum, currency=EUR")
 		return clerk.PostFiles("/import", values, map[string][]byte{"file": []byte("car,on,odo,wo,sum,did\n" + rows)})
 	}
-	upload(vin + ",2024-03-05,41000,A-1,10.00,Ring 06 39 98 12 34\n").Shows("Line 2:")
+	upload(vin + ",2024-03-05,41000,A-1,10.00,Ring 06 39 98 12 34\n").Shows(msg("import.line_error", "line", "2"))
 	rows := vin + ",2024-03-05,41000,A-1,148.50,New pads\n" + vin + ",2024-09-05,many,A-2,20.00,Fluid\n"
-	preview := upload(rows).Shows("New 1", "Rejected 1", "41,000 km", "new pads", "Import 1 row")
+	preview := upload(rows).Shows("41,000 km", "new pads", msg("import.confirm", "count", "1"))
+	preview.Labelled(msg("import.status.new")).ShowsExactly("1")
+	preview.Labelled(msg("import.status.rejected")).ShowsExactly("1")
 	wantRows(t, d, 0, "records")
 	d.Hire("Bea", authz.Reception).Post("/import/confirm", preview.Form("preview")).WantStatus(http.StatusNotFound)
 
 	postConcurrently(t, clerk, "/import/confirm", preview.Form("preview"), "/import")
 	d.Drain()
-	clerk.Get(preview.Path).Shows("The log has accepted 2 records.")
+	clerk.Get(preview.Path).Shows(msg("record.done", "count", "2"))
 	clerk.Get("/cars/"+vin).Shows("New pads", "148.50")
-	upload(rows).Shows("New 0", "Already on the log 1").Lacks("Import 1 row")
+	repeated := upload(rows).Lacks(msg("import.confirm"))
+	repeated.Labelled(msg("import.status.new")).ShowsExactly("0")
+	repeated.Labelled(msg("import.status.present")).ShowsExactly("1")
 }
 
 func TestVehiclesAreSortedAcrossPages(t *testing.T) {
@@ -91,7 +99,7 @@ func TestVehiclesAreSortedAcrossPages(t *testing.T) {
 		return err
 	})
 	list := func(u *desktest.User, order string) []string {
-		return followPages(u, "/cars?sort_after="+order, `href="/cars/(\w+)"`)
+		return followPages(u, "/cars?sort_after="+order, vehicleLinks)
 	}
 	for _, order := range []string{"customer", "-plate"} {
 		if got := list(clerk, order); !slices.Equal(got, byName) {
@@ -121,13 +129,13 @@ func TestClaimIsAssessedAndStaysListedAfterItsEnd_Long(t *testing.T) {
 	draft := claim + "?typed=" + first.Get("id")
 	second := p.support.Get(draft).Form("do=decide", "why", "Second tab", "line0", "yes")
 	p.support.Post(claim+"?keep=on", desktest.Set(first, "why", "First tab, continued"))
-	p.support.Post(claim, second).Find(`<bdi>This draft was also changed in another tab`)
+	p.support.Post(claim, second).Shows(msg("draft.conflict"))
 	p.support.Get(draft).Shows("First tab, continued")
 	wantRows(t, p.manufacturer, 2, "drafts")
 
 	takeStep(p.support, claim, "register")
 	takeStep(p.support, claim, "assess", "finding0", "within_term")
-	p.clerk.WaitFor(claim, "Covered")
+	p.clerk.WaitFor(claim, msg("claim.assess.covered"))
 	takeStep(p.support, claim, "decide", "line0", "no", "reason", "wear", "why", "It is worn.")
 	takeStep(p.clerk, claim, "appeal", "why", "It was nearly new.", "file:examination", evidencePDF).WantStatus(http.StatusOK)
 	p.garage.Drain()
@@ -135,10 +143,10 @@ func TestClaimIsAssessedAndStaysListedAfterItsEnd_Long(t *testing.T) {
 	p.log.Reading(desktest.Turin, desktest.VIN(2), 500, 0) // brings the log time forward
 	p.clerk.SignIn()
 	arbitrator := p.log.Desk(desktest.Arbitration).Hire("Ari", authz.Arbitrator)
-	arbitrator.Get(claim).Shows("A warranty applies by date").Lacks("no warranty in force")
-	arbitrator.WaitFor("/cases?sort_mine=-state", p.vin).Lacks("Closed cases")
+	arbitrator.Get(claim).Shows(msg("claim.fact.cover_unclear")).Lacks(msg("claim.fact.no_cover"))
+	arbitrator.WaitFor("/cases?sort_mine=-state", p.vin).Lacks(msg("agenda.closed"))
 	takeStep(arbitrator, claim, "decide", "outcome", "upheld", "reasons", "Worn.")
-	p.clerk.WaitFor("/cases", "Closed cases").Shows("W-1").Find(claim)
+	p.clerk.WaitFor("/cases", msg("agenda.closed")).Shows("W-1").URL(claim)
 	if testing.Short() {
 		return
 	}
@@ -146,11 +154,10 @@ func TestClaimIsAssessedAndStaysListedAfterItsEnd_Long(t *testing.T) {
 	b := desktest.NewBrowser(t)
 	b.As(p.clerk)
 	b.Open(claim)
-	b.See("Print the case")
+	b.See(msg("case.print"))
 	_, err := chromedp.Call(b.Context(), emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
 	desktest.Must(t, err)
-	b.Wait(`!document.body.innerText.includes("Print the case")`)
-	for _, text := range []string{p.vin, "186.40", "It leaks.", "It was nearly new."} {
-		b.See(text)
-	}
+	b.WaitUntil(func(page *desktest.Page) {
+		page.Lacks(msg("case.print")).Shows(p.vin, "186.40", "It leaks.", "It was nearly new.")
+	})
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
@@ -56,10 +55,10 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	if !buyerSees("recall_open") {
 		t.Error("the buyer does not see the recall")
 	}
-	p.support.Get(p.card).Shows("Open recall: 26V-014")
+	p.support.Get(p.card).Shows(msg("visit.recall", "number", "26V-014"))
 
 	// The yearly service and the recall.
-	b.visit(p.clerk, "/visit", "Check in")
+	b.visit(p.clerk, "/visit", msg("visit.title"))
 	b.Fill("#vin", p.vin)
 	b.See("the diaphragm may tear")
 	b.Fill("#km", "44000")
@@ -69,7 +68,7 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.Wait(`document.activeElement.name === "work1"`)
 	b.Click("[name=op][value=OIL-1]")
 	b.Click("#review")
-	b.See("will not count for the service plan: AIR-2")
+	b.See(msg("repair.reminder.plan", "operations", "AIR-2"))
 	b.Click(`a[href$="go=on"]`)
 	b.Click("[name=op][value=AIR-2]")
 	b.Inspect("repair-order")
@@ -84,12 +83,12 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	p.clerk.SignIn()
 	p.support.SignIn()
 	p.clerk.CheckIn(p.vin, "47000")
-	b.visit(p.support, p.fileClaim().Path, i18n.M("claim.fact.serviced").String())
-	b.visit(p.support, p.card, "Recall carried out")
-	p.support.Get(p.card).Lacks("Open recall:", "Service overdue")
+	b.visit(p.support, p.fileClaim().Path, msg("claim.fact.serviced"))
+	b.visit(p.support, p.card, msg("locale:record.recall.remedied"))
+	p.support.Get(p.card).Lacks(msg("visit.recall"), msg("alert.service_overdue"))
 
 	// A new instrument cluster starts at zero.
-	b.visit(p.clerk, "/visit?vin="+p.vin, "Last reading: 47,000 km")
+	b.visit(p.clerk, "/visit?vin="+p.vin, msg("visit.last", "mileage", "47,000 km"))
 	b.Fill("#km", "47010")
 	b.Fill("[name=order]", "OR-2")
 	b.Fill("[name=work0]", "Instrument cluster")
@@ -98,7 +97,8 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.TabTo("[name=km_after]", "0")
 	b.Click("#review")
 	finish()
-	p.clerk.Post("/visit/check", p.clerk.NewVisit(p.vin, "3000")).Shows("Last reading: 0 km", "Warranty ended")
+	p.clerk.Post("/visit/check", p.clerk.NewVisit(p.vin, "3000")).
+		Shows(msg("visit.last", "mileage", "0 km"), msg("alert.cover.exhausted"))
 	p.log.Advance(time.Minute)
 	p.log.Reading(desktest.Turin, p.vin, 2, 0)
 	if answer := p.buyersAnswer(); answer.State != buyer.Careful || answer.Reasons[0].Code != "replaced" {
@@ -108,17 +108,17 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	// The insurer reports a theft.
 	claim := record.FormatDigest(make([]byte, 32))
 	p.log.Enter("insurer.example/mutual", "insurance.event/1", p.vin, `{"claim":"`+claim+`","kind":"theft","severity":"severe"}`)
-	b.visit(p.clerk, "/visit", "Check in")
+	b.visit(p.clerk, "/visit", msg("visit.title"))
 	b.Fill("#vin", p.vin)
-	b.Wait(`document.querySelector("#notes .bad")?.parentElement.innerText.includes("stolen")`)
+	b.See(msg("locale:stolen"))
 	b.Open(p.card)
 	b.Wait(`document.querySelector(".answer.bad")`)
 	b.Wait(`document.querySelector(".plot .dim").getBoundingClientRect().right <
 		document.querySelector(".plot .way").getBoundingClientRect().left`)
 	b.Inspect("card-stolen")
 	b.Click(`a[href$="/sheet"]`)
-	b.See("older entries are not shown")
-	b.See("Yearly service, Recall 26V-014")
+	b.See(msg("sheet.omitted"))
+	b.See(verbatim("Yearly service, ") + msg("visit.recall.work", "number", "26V-014"))
 	wantOnePrintedPage(t, b.Browser, "history-sheet")
 }
 
@@ -134,7 +134,7 @@ func TestFrenchRepairOrderByKeyboardOnAPhone_Long(t *testing.T) {
 	b.Wait(`document.documentElement.lang === "fr"`)
 	b.TabTo(`a[href="/visit"]`, "\r")
 	b.TabTo("#vin", vin)
-	b.See("rappel de sécurité")
+	b.See(msg("alert.recall.safety"))
 	b.TabTo("#km", "44 000")
 	b.TabTo("[name=customer]", "Odile Exemple")
 	b.TabTo("[name=order]", "OR-7")
@@ -151,11 +151,11 @@ func TestFrenchRepairOrderByKeyboardOnAPhone_Long(t *testing.T) {
 	b.See("107,40 EUR")
 	b.InspectPhone("french-form")
 	b.TabTo("#review", "\r")
-	b.See("restera ouvert")
+	b.See(msg("repair.reminder.recall"))
 	b.InspectPhone("french-review")
 	b.TabTo("#finish", "\r")
 	b.TabTo(`a[href$="/sheet"]`, "\r")
-	b.See("Signature du client")
+	b.See(msg("sheet.customer"))
 	b.See("89,50 EUR")
 	wantOnePrintedPage(t, b, "job-sheet")
 

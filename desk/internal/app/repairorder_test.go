@@ -76,25 +76,27 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada, mechanic := d.Hire("Ada", authz.Administrator), d.Hire("Max", authz.Workshop)
 	booking := ada.NewVisit(vin, "", "do", "book", "customer", "Odile Exemple", "plate", "AB-123-CD",
 		"notes", "Odile hears a squeal.\r\nRing after six.", "rate", "83,70", "vat", "20")
-	ada.Post("/visit", booking).Shows("Enter the date of the appointment")
-	path := ada.SaveVisit(desktest.Set(booking, "expected", "2099-03-02")).Lacks("It is on the log").Path
-	ada.Get("/").Shows("AB-123-CD Odile Exemple Booked 2 March 2099").Lacks("unfinished check-ins")
+	ada.Post("/visit", booking).Shows(msg("repair.error.appointment"))
+	path := ada.SaveVisit(desktest.Set(booking, "expected", "2099-03-02")).
+		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
+	ada.Get("/").Lacks(msg("today.visit_drafts")).
+		Row("AB-123-CD", "Odile Exemple", msg("repair.stage.booked"), "2 March 2099")
 	wantFields(t, ada.Get("/visit"), "rate", "83,70", "vat", "20")
 	edit := func(u *desktest.User, fields ...string) url.Values {
 		return desktest.Set(u.Get(path+"?go=on").Form("editor", "do", "save"), fields...)
 	}
 
 	ada.SaveVisit(edit(ada, "km", "52300", "unit", "SMI")).Shows("52,300 miles", "Ring after six.")
-	setStage(ada, path, visits.AwaitingApproval).Shows("First enter the work")
+	setStage(ada, path, visits.AwaitingApproval).Shows(msg("repair.error.no_estimate"))
 	for _, test := range []struct{ field, value, message string }{
-		{"work0", "Brakes, ring 06 39 98 12 34", "looks like personal data"},
-		{"work0", "Brakes for odile exemple", "looks like personal data"},
-		{"order", "AB123CD", "looks like personal data"},
-		{"part0", "odile@mail.example", "looks like personal data"},
-		{"hours0", "1:30", "Enter the hours"},
-		{"ecu0", "ABS", "Enter both"},
-		{"km_after", "many", "Enter a whole number"},
-		{"next_day", "2027-02-30", "Enter a valid date"},
+		{"work0", "Brakes, ring 06 39 98 12 34", msg("privacy.contact_details")},
+		{"work0", "Brakes for odile exemple", msg("privacy.contact_details")},
+		{"order", "AB123CD", msg("privacy.contact_details")},
+		{"part0", "odile@mail.example", msg("privacy.contact_details")},
+		{"hours0", "1:30", msg("repair.error.hours")},
+		{"ecu0", "ABS", msg("repair.error.software")},
+		{"km_after", "many", msg("visit.error.mileage")},
+		{"next_day", "2027-02-30", msg("repair.error.day")},
 	} {
 		ada.Post("/visit", edit(ada, "work0", "Brakes", test.field, test.value)).WantStatus(422).Shows(test.message)
 		ada.Post(path+"/finish", edit(ada)).WantStatus(422).Shows(test.message)
@@ -103,9 +105,15 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada.SaveVisit(edit(ada, "work0", "Brakes", "part0", "2 x 41060", "origin0", "oem", "price0", "89€50",
 		"work1", "Reflash", "ecu1", "ABS", "version1", "2.1", "price1", "40", "pay1", "warranty", "next_km", "60000"))
 	mechanic.SaveVisit(edit(mechanic, "hours0", "1,5", "rate", "1")).Lacks("EUR")
-	mechanic.Get(path + "/sheet").Shows("Labour: 1.5 h").Lacks("EUR")
-	totals := "Total before VAT 255.05 EUR Customer’s share 215.05 EUR VAT at 20% 43.01 EUR To pay 258.06 EUR"
-	ada.Get(path+"/sheet").Shows(totals, "Odile Exemple", "AB-123-CD")
+	mechanic.Get(path + "/sheet").Shows(msg("repair.labour", "hours", "1.5")).Lacks("EUR")
+	wantTotals := func(page *desktest.Page) {
+		t.Helper()
+		page.Labelled(msg("repair.net")).ShowsExactly("255.05 EUR")
+		page.Labelled(msg("repair.share")).ShowsExactly("215.05 EUR")
+		page.Labelled(msg("repair.vat.amount", "rate", "20")).ShowsExactly("43.01 EUR")
+		page.Labelled(msg("repair.gross")).ShowsExactly("258.06 EUR")
+	}
+	wantTotals(ada.Get(path+"/sheet").Shows("Odile Exemple", "AB-123-CD"))
 
 	stale := ada.Get(path).Form("do=progress", "stage", "ready")
 	setStage(ada, path, visits.AwaitingApproval)
@@ -115,15 +123,15 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	wantRecords(t, d.Cluster, vin, "odometer.reading")
 
 	// Only the revision that was reviewed can be closed.
-	ada.Try(path + "/review").Shows("Enter your order number")
+	ada.Try(path + "/review").Shows(msg("repair.error.number"))
 	reviewed := ada.Post("/visit", edit(ada, "do", "review", "order", "OR-7", "work0", "Odile's brakes")).
-		Shows("may contain a name").Form("revision")
+		Shows(msg("repair.reminder.personal")).Form("revision")
 	mechanic.SaveVisit(edit(mechanic, "work0", "Front brakes"))
 	ada.Post(path+"/finish", reviewed).WantStatus(http.StatusConflict)
 	postConcurrently(t, ada, path+"/finish", ada.Get(path+"/review").Form("revision"), path)
-	ada.Get("/").Shows("Ready OR-7")
+	ada.Get("/").Row(msg("repair.stage.ready"), "OR-7")
 	setStage(ada, path, visits.InProgress).WantStatus(http.StatusConflict)
-	setStage(ada, path, visits.Collected).Shows(totals)
+	wantTotals(setStage(ada, path, visits.Collected))
 	ada.Get("/").Lacks(vin)
 
 	wantProgress(t, d, vin, "booked 2099-03-02", "diagnosing", "awaiting_approval", "awaiting_parts 2099-03-09",
@@ -158,11 +166,11 @@ func TestClientBooksAndApproves(t *testing.T) {
 	}
 	d.Drain()
 	for sort, first := range map[string]string{"due": noShow, "-due": id, "vehicle": id} {
-		if got := ada.Get("/?sort_open=" + sort).Find(`href="/visit/([^"]+)"`); got != first {
+		if got := ada.Get("/?sort_open=" + sort).URL(`^/visit/(.+)`); got != first {
 			t.Errorf("sorted by %s, the first order is %s, want %s", sort, got, first)
 		}
 	}
-	setStage(ada, "/visit/"+noShow, visits.Cancelled).Shows("Cancelled")
+	setStage(ada, "/visit/"+noShow, visits.Cancelled).Shows(msg("repair.stage.cancelled"))
 	wantProgress(t, d, desktest.VIN(2), "booked 2099-03-01", "cancelled")
 
 	tab := ada.Get(path+"?go=on").Form("editor", "do", "save", "km", "9000", "order", "7", "work0", "Pads", "price0", "90")
@@ -181,8 +189,8 @@ func TestClientBooksAndApproves(t *testing.T) {
 		}
 		return errors.Join(d.Visits.DecideEstimate(tx, id, seen+1, true), d.Visits.AddPart(tx, id, part))
 	})
-	ada.Post("/visit", tab).Shows("Your entries were not added")
-	ada.Get(path+"/review").Shows("2 x 41060", "exceeds the 120.00 EUR")
+	ada.Post("/visit", tab).Shows(msg("visit.conflict"))
+	ada.Get(path+"/review").Shows("2 x 41060", msg("repair.reminder.estimate", "amount", "120.00 EUR"))
 	wantProgress(t, d, vin, "booked 2099-03-02", "diagnosing", "awaiting_approval", "in_progress")
 }
 
@@ -193,11 +201,13 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 	published, affects := addRecalledVehicle(log, vin)
 	draft := ada.NewVisit(vin, "")
 	typing := func(km string) *desktest.Page { return ada.Post("/visit/check", desktest.Set(draft, "km", km)) }
-	typing("44000").Shows("Under warranty until 1 January 2099 or 50,000 km", "Service due", "safety recall")
-	typing("50001").Shows("Warranty ended at 50,000 km", "Service overdue").Lacks("Under warranty")
-	typing("610000").Shows("I meant 61,000 km")
-	ada.Get("/cars/"+vin).Shows("Service due", "the diaphragm may tear", "replace the booster")
-	ada.Post("/visit/"+draft.Get("id")+"/discard", ada.Get("/").Form("revision")).Lacks("unfinished check-ins")
+	typing("44000").Shows(msg("visit.cover", "date", msg("list.or", "first", "1 January 2099", "last", "50,000 km")),
+		msg("alert.service_due"), msg("alert.recall.safety"))
+	typing("50001").Shows(msg("alert.cover.exhausted", "mileage", "50,000 km"), msg("alert.service_overdue")).
+		Lacks(msg("visit.cover"))
+	typing("610000").Shows(msg("visit.warning.use", "mileage", "61,000 km"))
+	ada.Get("/cars/"+vin).Shows(msg("alert.service_due"), "the diaphragm may tear", "replace the booster")
+	ada.Post("/visit/"+draft.Get("id")+"/discard", ada.Get("/").Form("revision")).Lacks(msg("today.visit_drafts"))
 
 	// The recall gains a record that the desk does not see before the outage.
 	d.Stop()
@@ -205,31 +215,32 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 		fmt.Sprintf(`{"case":%q,"means":"post","prev":%q}`, published, affects))
 	log.Stop()
 	d.Start()
-	typing("610000").Shows("Last reading: 41,000 km", "implausible", "I meant 61,000 km", "cannot be checked")
+	typing("610000").Shows(msg("visit.last", "mileage", "41,000 km"), msg("visit.warning.rate"),
+		msg("visit.warning.use", "mileage", "61,000 km"), msg("alert.offline"))
 	desktest.Set(draft, "km", "12", "do", "save", "order", "OR-1", "work0", "Booster", "campaign0", desktest.Campaign)
-	ada.Post("/visit", draft).WantStatus(422).Shows("less than the last reading, 41,000 km")
-	path := closeOrder(ada, ada.SaveVisit(draft).Path).Shows("Saved here").Path
+	ada.Post("/visit", draft).WantStatus(422).Shows(msg("visit.warning.below_last", "mileage", "41,000 km"))
+	path := closeOrder(ada, ada.SaveVisit(draft).Path).Shows(msg("visit.saved.pending")).Path
 
 	log.Start()
 	ada.Post("/send", nil)
 	d.Drain()
-	ada.Get("/").Shows("The log has a warning about this check-in")
-	ada.Get(path).Shows("The latest reading, 12 km, contradicts")
-	ada.Get("/cars/" + vin).Shows("Recall carried out").Lacks("Open recall:")
+	ada.Get("/").Shows(msg("repair.flagged"))
+	ada.Get(path).Shows(msg("alert.contradicts", "mileage", "12 km"))
+	ada.Get("/cars/" + vin).Shows(msg("locale:record.recall.remedied")).Lacks(msg("visit.recall"))
 	wantProgress(t, d, vin, "ready")
 	ada.Post(path+"/slip", desktest.Set(nil, "km", "44012"))
-	ada.WaitFor("/visit?vin="+vin, "entered as 12 km. A correction or decision changed it to 44,012 km")
-	ada.Get("/cars/" + vin).Shows("Correction of a reading requested")
+	ada.WaitFor("/visit?vin="+vin, msg("alert.corrected", "entered", "12 km", "mileage", "44,012 km"))
+	ada.Get("/cars/" + vin).Shows(msg("locale:record.correction.requested"))
 
 	// The second of two readings on one day is not hidden behind the first.
 	other := desktest.VIN(2)
 	log.Reading(desktest.Lyon, other, 41_000, 300)
 	log.Reading(desktest.Lyon, other, 60_000, 0)
 	log.Reading(desktest.Lyon, other, 12, 0)
-	ada.Get("/cars/" + other).Shows("The latest reading, 12 km, contradicts")
+	ada.Get("/cars/" + other).Shows(msg("alert.contradicts", "mileage", "12 km"))
 
 	insurer := log.Desk("insurer.example/mutual").Hire("Ian", authz.Reception)
-	insurer.Post("/visit", draft).WantStatus(http.StatusForbidden).Shows("Only dealers")
+	insurer.Post("/visit", draft).WantStatus(http.StatusForbidden).Shows(msg("repair.no_workshop"))
 	wantRows(t, insurer.Desk, 0, "records")
 }
 
@@ -241,6 +252,6 @@ func TestDismissedRefusalBecomesADraft(t *testing.T) {
 	path := clerk.SaveVisit(clerk.NewVisit(desktest.VIN(1), "84210", "work0", "Brakes", "price0", "148")).Path
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
-	clerk.Post(clerk.WaitFor("/", "The log refused").Find(`action="([^"]+/dismiss)"`), nil).Lacks("The log refused")
+	clerk.Post(clerk.WaitFor("/", msg("today.refused")).URL(`.+/dismiss$`), nil).Lacks(msg("today.refused"))
 	wantFields(t, clerk.Get(path), "km", "84210", "price0", "148.00 EUR")
 }

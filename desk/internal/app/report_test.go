@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/internal/locale"
 )
 
@@ -21,10 +22,10 @@ func TestDamageAndReportsInTheUsersLanguage(t *testing.T) {
 	clerk, card := d.Hire("Ada", authz.Reception), "/cars/"+vin
 	for _, lang := range locale.Languages {
 		clerk.Post("/language", desktest.Set(nil, "language", string(lang)))
-		damage := lang.Code("damage", "moderate")
-		clerk.Get(card).Shows(damage, lang.Code("severity", "moderate"))
-		clerk.Get(card+"/report").Shows(damage, lang.T("europe.place"))
-		clerk.Get(card+"/report?summary=1").Shows(damage, lang.T("summary.basis")).Lacks(lang.T("europe.place"))
+		damage, place := msg("locale:damage.moderate"), msg("locale:europe.place")
+		clerk.Get(card).WantLanguage(i18n.Language(lang)).Shows(damage, msg("locale:severity.moderate"))
+		clerk.Get(card+"/report").Shows(damage, place, verbatim(lang.T("europe.place")))
+		clerk.Get(card+"/report?summary=1").Shows(damage, msg("locale:summary.basis")).Lacks(place)
 	}
 }
 
@@ -36,7 +37,7 @@ func TestCheckInDoesNotAdoptASellersUnit(t *testing.T) {
 	d.Cluster.Enter(desktest.Turin, "odometer.reading/1", vin,
 		`{"precision":"exact","purpose":"sale","result":"read","source":"visual","unit":"SMI","value":110000}`)
 	d.Sync()
-	page := d.Hire("Ada", authz.Reception).Get("/visit?vin=" + vin).Shows("110,000 mi")
+	page := d.Hire("Ada", authz.Reception).Get("/visit?vin=" + vin).Shows("110,000 miles")
 	if unit := page.Form("unit").Get("unit"); unit != "KMT" {
 		t.Errorf("the form offers the unit %q", unit)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
@@ -145,7 +146,7 @@ func scaleRequests() []scaleRequest {
 		searchFor("search-order", "/cars/", func(n int) string { return generatedOrder(n, 1) }),
 		fixed("search-common-vin", "/cars?q=VF1", fullPage),
 		fixed("search-common-name", "/cars?q=mar", fullPage),
-		fixed("search-no-match", "/cars?q=nobody", "Nothing matches"),
+		fixed("search-no-match", "/cars?q=nobody", i18n.M("search.no_match").String()),
 		fixed("vehicles", "/cars", fullPage),
 		fixed("customers", "/customers", fullPage),
 		fixed("cases", "/cases", fullPage),
@@ -218,7 +219,7 @@ func BenchmarkCard(b *testing.B) {
 	for i := range records {
 		d.Cluster.Reading(desktest.Lyon, vin, 20_000+90*int64(i), records-i)
 	}
-	serve := timedHandler(b, d.Hire("Ada", authz.Reception))
+	serve, count := timedHandler(b, d.Hire("Ada", authz.Reception)), i18n.M("history.count", "count", records).String()
 	d.Sync()
 	for _, users := range []int{1, 100} {
 		b.Run(fmt.Sprintf("users=%d", users), func(b *testing.B) {
@@ -226,7 +227,7 @@ func BenchmarkCard(b *testing.B) {
 				d.Model.Invalidate(vin)
 				var requests sync.WaitGroup
 				for range users {
-					requests.Go(func() { serve("/cars/"+vin, "500 entries") })
+					requests.Go(func() { serve("/cars/"+vin, count) })
 				}
 				requests.Wait()
 			}

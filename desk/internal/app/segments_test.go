@@ -17,7 +17,7 @@ func addSegmentWithCampaign(admin *desktest.User) (segment, campaign string) {
 	page := admin.Post("/segments/new", admin.Get("/segments/new").Form("do=segment",
 		"name", "Surveyed", "field.0", "survey.score", "operator.0", "at_least", "value.0", "0"))
 	outcomes := admin.Post(page.Path, page.Form("do=campaign", "name", "Thanks")).WantStatus(http.StatusOK)
-	admin.WaitFor(outcomes.Path, "Outcomes")
+	admin.WaitFor(outcomes.Path, msg("segments.outcomes"))
 	return path.Base(page.Path), path.Base(outcomes.Path)
 }
 
@@ -38,11 +38,11 @@ func TestSegmentAndCampaignInBrowser_Long(t *testing.T) {
 	b.Click(`a[href$="low_satisfaction"]`)
 	b.Wait(`document.querySelector('[name="value.1"]').value === "90"`)
 	b.Fill(`[name="value.1"]`, "soon")
-	b.Click(`form.action-form button.main`)
-	b.See("Enter a whole number from 1 to 3,650.")
+	b.Click(`form:has([value=segment]) button:not([name], [aria-hidden])`)
+	b.See(msg("flows.error.range", "limit", "3,650"))
 	b.Inspect("segment-editor")
 	b.Fill(`[name="value.1"]`, "3650")
-	b.Click(`form.action-form button.main`)
+	b.Click(`form:has([value=segment]) button:not([name], [aria-hidden])`)
 	b.See("Marc Exemple")
 	b.Click(`summary`)
 	b.Inspect("segment")
@@ -58,12 +58,12 @@ func TestSegmentAndCampaignInBrowser_Long(t *testing.T) {
 		})
 	})
 	b.Open(afterSales.Site().String() + "/campaigns/1")
-	b.See("1 customer (50%)")
+	b.See(msg("segments.outcome.customers", "count", "1", "percent", "50"))
 	b.Inspect("campaign")
 
 	afterSales.Get("/campaigns/1/file").Shows("Odile Exemple")
 	odile.Post("/sharing", odile.Get("/sharing").Form("do=withdraw", "purpose", "service"))
-	afterSales.Get("/campaigns/1").Shows("1 customer (100%)")
+	afterSales.Get("/campaigns/1").Shows(msg("segments.outcome.customers", "count", "1", "percent", "100"))
 	for _, page := range []string{"/segments/1", "/segments/1/file", "/campaigns/1/file"} {
 		afterSales.Get(page).Shows("Marc Exemple").Lacks("Odile")
 	}
@@ -85,19 +85,22 @@ func TestSegmentOfVehiclesFromTheLog(t *testing.T) {
 		"field.0", "vehicle.mileage", "operator.0", "at_least", "value.0", "12000",
 		"field.1", "survey.score", "operator.1", "at_most", "value.1", "3")
 	extended := admin.Post("/segments/new", desktest.Set(entered, "more", "1")).WantStatus(http.StatusOK)
-	admin.Get("/segments").Lacks("mileage")
-	admin.Post("/segments/new", extended.Form("do=segment")).Shows(name, "Except: Surveys: Score is at most 3")
+	admin.Get("/segments").Lacks(verbatim("mileage"))
+	score := msg("segments.field_of", "kind", msg("fact.kind.survey"), "field", msg("fact.field.score"))
+	lowScore := msg("segments.condition", "field", score, "operator", msg("segments.operator.at_most"), "value", "3")
+	admin.Post("/segments/new", extended.Form("do=segment")).
+		Shows(verbatim(name), msg("segments.except", "condition", lowScore))
 	// The customer is a member, but has not consented to being contacted.
 	admin.WaitFor("/segments/1/file", "1,,,")
 	marketing.Try("/segments/1").WantStatus(http.StatusNotFound)
 	marketing.Try("/segments/new?function=all").WantStatus(http.StatusForbidden)
-	marketing.Get("/segments/new").Lacks("Mileage", "Score")
+	marketing.Get("/segments/new").Lacks(msg("fact.field.mileage"), msg("fact.field.score"))
 
 	editor := admin.Get("/segments/1/edit")
 	admin.Post(editor.Path, editor.Form("do=segment", "value.0", "12001")).WantStatus(http.StatusOK)
 	admin.Get("/segments/1/file").Lacks("1,,,")
-	admin.Post(editor.Path, editor.Form("do=segment", "value.0", "5")).Shows("Another version was saved")
-	admin.Post(editor.Path, editor.Form("do=delete")).Shows("This field is required.")
-	admin.Post(editor.Path, editor.Form("do=delete", "confirmed", "true")).Lacks("mileage")
+	admin.Post(editor.Path, editor.Form("do=segment", "value.0", "5")).Shows(msg("billing.conflict"))
+	admin.Post(editor.Path, editor.Form("do=delete")).Shows(msg("form.required"))
+	admin.Post(editor.Path, editor.Form("do=delete", "confirmed", "true")).Lacks(verbatim("mileage"))
 	admin.Try("/segments/1").WantStatus(http.StatusNotFound)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth/ssotest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 )
 
 func TestFirstAdministratorInBrowser_Long(t *testing.T) {
@@ -24,19 +25,19 @@ func TestFirstAdministratorInBrowser_Long(t *testing.T) {
 	b.Inspect("join")
 	b.Fill("#name", "Ada")
 	b.Click("#new-passkey button")
-	b.See("Enter an address")
+	b.See(msg("auth.email.invalid"))
 	b.Fill("#email", "ada@garage.example")
 	b.Click("#new-passkey button")
-	b.See("key is not registered on the log yet")
+	b.See(msg("setup.key"))
 
-	b.Click(".user button")
-	b.See("Use fingerprint, face or PIN")
+	b.Click(b.Button(msg("layout.sign_out")))
+	b.See(msg("passkey.use"))
 	b.Inspect("signin")
 	b.Click("#passkey button")
-	b.Click(`.menu [href="/people"]`)
-	b.See("Invite someone")
+	b.Click(b.Link(msg("menu.people")))
+	b.See(msg("people.invite"))
 	b.Click(`#language [value=de]`)
-	b.See("Person einladen")
+	b.WaitUntil(func(page *desktest.Page) { page.WantLanguage(i18n.German).Shows(msg("people.invite")) })
 	b.Fill("#invite-name", "Bo")
 	b.Click("[name=role][value=reception]")
 	b.Fill("#invite-limit", "x")
@@ -45,7 +46,7 @@ func TestFirstAdministratorInBrowser_Long(t *testing.T) {
 	b.Inspect("people")
 	b.Fill("#invite-limit", "500,-")
 	b.Press("\r")
-	b.See("Einladung für Bo")
+	b.See(msg("people.invited", "name", "Bo"))
 	b.Inspect("invited")
 	for name, path := range map[string]string{
 		"person": "/people/1", "activity": "/activity", "status": "/status", "error": "/elsewhere",
@@ -67,16 +68,16 @@ func TestAddAndRemovePasskeyByKeyboard_Long(t *testing.T) {
 	b.TabTo("#password", invitedPassword)
 	b.TabTo("#code", bo.nextCode()+"\r")
 	b.TabTo("#label", "Tablet\r")
-	b.See("Added:")
+	b.See(msg("passkey.created"))
 	b.Inspect("account")
 	bo.Get("/account").Shows("Tablet")
 
 	b.TabTo("#passkeys button", "\r")
-	b.See("You have no passkeys.")
-	bo.Get("/account").Lacks("Sign out")
-	b.TabTo(".user button", "\r")
+	b.See(msg("passkey.none"))
+	bo.Get("/account").Lacks(msg("layout.sign_out"))
+	b.TabTo(b.Button(msg("layout.sign_out")), "\r")
 	b.TabTo("#passkey button", "\r")
-	b.See("This passkey is not registered here.")
+	b.See(msg("auth.passkey.unknown"))
 }
 
 func TestIdleTabsDoNotKeepEachOtherSignedIn_Long(t *testing.T) {
@@ -94,7 +95,7 @@ func TestIdleTabsDoNotKeepEachOtherSignedIn_Long(t *testing.T) {
 		tab.Open("/account")
 	}
 	advance(13*time.Minute, first, second)
-	first.See("Are you still there?")
+	first.See(msg("session.idle"))
 	second.Click("#stay")
 	second.Wait(`document.getElementById("ending").hidden`)
 
@@ -103,8 +104,8 @@ func TestIdleTabsDoNotKeepEachOtherSignedIn_Long(t *testing.T) {
 	advance(5*time.Minute, first, second)
 	first.Wait(`location.pathname === "/account" && document.getElementById("ending").hidden`)
 	advance(10*time.Minute+5*time.Second, first, second)
-	first.See("You were signed out.")
-	second.See("You were signed out.")
+	first.See(msg("signin.ended"))
+	second.See(msg("signin.ended"))
 
 	// A busy user is warned before the absolute limit.
 	user.SignIn()
@@ -115,7 +116,7 @@ func TestIdleTabsDoNotKeepEachOtherSignedIn_Long(t *testing.T) {
 	}
 	first.As(user)
 	first.Open("/account")
-	first.See("at most 12 hours")
+	first.See(msg("session.limit"))
 	first.Inspect("session-limit")
 }
 
@@ -131,11 +132,11 @@ func TestSingleSignOnInBrowser_Long(t *testing.T) {
 	b.Open(createInvitation(d.Hire("Ada", authz.Administrator), "Bo", authz.Reader))
 	b.Click("#sso")
 	b.Click("#approve")
-	b.Click(".user button")
-	b.See("Trouble signing in?")
+	b.Click(b.Button(msg("layout.sign_out")))
+	b.See(msg("signin.trouble"))
 
 	b.Open("/account")
 	b.Click("#sso")
 	b.Click("#approve")
-	b.See("A company account is linked.")
+	b.See(msg("sso.linked"))
 }

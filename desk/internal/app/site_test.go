@@ -24,7 +24,7 @@ func TestDeskServesTheChecker(t *testing.T) {
 	})
 	ada, vin := d.Hire("Ada", authz.Reception), desktest.VIN(1)
 	ada.CheckIn(vin, "84210")
-	checker := ada.Get(ada.Get("/cars/" + vin).Find(`href="(/check\?file=[^"]+)"`)).Shows("Choose a file")
-	ada.Get(checker.Find(`data-src="([^"]+)"`))
+	checker := ada.Get(ada.Get("/cars/" + vin).Link(msg("vehicle.verify")).Attr("href")).Shows(verbatim("Choose a file"))
+	ada.Get(checker.URL(`.+`))
 	ada.Get("/trust.policy").Shows(d.Cluster.Origin)
 }

@@ -19,14 +19,15 @@ func TestStatusPageNamesAStoppedNode(t *testing.T) {
 	t.Parallel()
 	log := desktest.StartCluster(t, 4)
 	ada := log.Desk(desktest.Lyon).Hire("Ada", authz.Administrator)
-	ada.WaitFor("/status", "Records can be written. 1 more node may fail.")
+	ada.WaitFor("/status", msg("status.reserve", "count", "1"))
 	log.StopNode("leeds")
-	page := ada.WaitFor("/status", "Records can be written. No further node may fail.").Shows("leeds Unreachable")
+	page := ada.WaitFor("/status", msg("status.no_reserve"))
+	page.Row("leeds", msg("status.unreachable"))
 	report, err := ada.Desk.Status.Report(t.Context(), ada.Principal)
 	desktest.Must(t, err)
 	for _, finding := range report.Findings {
 		if finding.Node == "leeds" && finding.Code == "unreachable" {
-			page.Shows(finding.String(), finding.Hint)
+			page.Shows(verbatim(finding.String()), verbatim(finding.Hint))
 			return
 		}
 	}
@@ -56,7 +57,9 @@ func TestMetricsDuringAnOutage(t *testing.T) {
 	storetest.Update(t, d.DB, func(tx *store.Tx) error {
 		return tx.Exec(`INSERT INTO jobs (kind, key, created_at, failed) VALUES ('test', '', ?, 1)`, tx.Now())
 	})
-	ada.Get("/status").Shows("No records can be written.", "Records to send 1", "Failed jobs 1")
+	page := ada.Get("/status").Shows(msg("status.stopped"))
+	page.Labelled(msg("status.records.pending")).ShowsExactly("1")
+	page.Labelled(msg("status.jobs.failed")).ShowsExactly("1")
 	// An offline check-in queues two jobs: one submits the reading, and one compares it with the log.
 	metrics := scrape("ready 1", "log_up 0",
 		`jobs{state="queued"} 2`, `jobs{state="failed"} 1`, `records{state="pending"} 1`)

@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
@@ -80,12 +81,15 @@ func TestCheckIn(t *testing.T) {
 		"customer", "Odile Exemple", "phone", "06 39 98 12 34", "plate", "AB-123-CD", "order", "OR-7741",
 		"work0", "Yearly service", "part0", "Oil filter, 4.5 l oil", "price0", "312.40",
 		"work2", "Front brakes", "price2", "89€50")
-	warned := ada.Post("/visit", form).WantStatus(http.StatusUnprocessableEntity).Shows("letter by letter", "no names")
+	warned := ada.Post("/visit", form).WantStatus(http.StatusUnprocessableEntity).
+		Shows(msg("visit.warning.first_record"), msg("visit.work.permanent"))
 	wantRows(t, d, 0, "records")
 	path := "/visit/" + form.Get("id")
 	postConcurrently(t, ada, "/visit", warned.Form("editor"), path)
 	d.Drain()
-	ada.Get(path).Shows("It is on the log.", "Front brakes 89.50 EUR", "Total 401.90 EUR", "Odile Exemple", "by Ada")
+	saved := ada.Get(path).Shows(msg("visit.accepted"), "Odile Exemple", msg("visit.entered_by", "name", "Ada"))
+	saved.Row("Front brakes", "89.50 EUR")
+	saved.Labelled(msg("visit.total")).ShowsExactly("401.90 EUR")
 
 	records := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit", "part.fitted", "part.fitted")
 	work := records[1]
@@ -109,7 +113,7 @@ func TestCheckIn(t *testing.T) {
 	}
 	ada.Get("/cars/"+vin).Shows("84,210 km", "401.90 EUR")
 	ada.Header.Set("Accept-Language", "de")
-	ada.Get(path).Shows("84.210 km", "Summe 401,90 EUR")
+	ada.Get(path).WantLanguage(i18n.German).Shows("84.210 km").Labelled(msg("visit.total")).ShowsExactly("401,90 EUR")
 }
 
 func TestInvalidVisitSignsNothingAndTextStaysText(t *testing.T) {
@@ -118,12 +122,12 @@ func TestInvalidVisitSignsNothingAndTextStaysText(t *testing.T) {
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	ada := d.Hire(script, authz.Administrator)
 	for _, test := range []struct{ field, value, message string }{
-		{"vin", script, "A VIN has 17"},
-		{"km", "-5", "Enter a whole number"},
-		{"price0", "a lot", "Enter an amount"},
-		{"work0", strings.Repeat("é", 61), "at most 120"},
-		{"part1", "Pads", "Describe the work."},
-		{"order", strings.Repeat("7", 33), "at most 32"},
+		{"vin", script, msg("visit.error.vin_length")},
+		{"km", "-5", msg("visit.error.mileage")},
+		{"price0", "a lot", msg("form.invalid_amount")},
+		{"work0", strings.Repeat("é", 61), msg("visit.error.too_long", "limit", "120")},
+		{"part1", "Pads", msg("visit.error.work_missing")},
+		{"order", strings.Repeat("7", 33), msg("visit.error.too_long", "limit", "32")},
 	} {
 		form := ada.NewVisit(vin, "84210", "work0", "Brakes", test.field, test.value)
 		page := ada.Post("/visit", ada.Post("/visit", form).Form("editor"))
@@ -146,18 +150,18 @@ func TestCorrectMistypedMileage(t *testing.T) {
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	ada := d.Hire("Ada", authz.Reception)
 	path := ada.CheckIn(vin, "48,210").Path
-	ada.Post(path+"/slip", desktest.Set(nil, "km", "a lot")).WantStatus(422).Find(`value="a lot"`)
+	ada.Post(path+"/slip", desktest.Set(nil, "km", "a lot")).WantStatus(422).Form("km=a lot")
 	postConcurrently(t, ada, path+"/slip", desktest.Set(nil, "km", "84,210"), path)
 	d.Drain()
-	ada.Get(path).Shows("84,210 km Corrected from 48,210 km")
-	ada.Get("/visit?vin=" + vin).Shows("Last reading: 84,210 km")
+	ada.Get(path).Shows("84,210 km", msg("visit.corrected", "mileage", "48,210 km"))
+	ada.Get("/visit?vin=" + vin).Shows(msg("visit.last", "mileage", "84,210 km"))
 	ada.Post(path+"/slip", desktest.Set(nil, "km", "84,211")).WantStatus(http.StatusNotFound)
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "correction.requested")
 }
 
 func TestConcurrentEditsOfAVisit(t *testing.T) {
 	t.Parallel()
-	const notAdded = "Your entries were not added"
+	notAdded := msg("visit.conflict")
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	ada, mechanic := d.Hire("Ada", authz.Reception), d.Hire("Max", authz.Workshop)
 	edit := ada.CheckIn(vin, "84210").Path + "?go=on"
@@ -175,12 +179,12 @@ func TestConcurrentEditsOfAVisit(t *testing.T) {
 	// The mechanic signs a price that he cannot see.
 	form := wantFields(t, mechanic.Get(edit).Lacks("99.95"), "work0", "Oil change")
 	mechanic.SaveVisit(desktest.Set(form, "price0", "1")).Lacks("99.95")
-	ada.Get(edit).Shows("Oil change 99.95 EUR")
+	ada.Get(edit).Row(verbatim("Oil change"), "99.95 EUR")
 
 	// Work that arrives after signing becomes a draft, without the line that is already signed.
 	desktest.Set(third, "work0", "Oil change", "price0", "99,95", "work1", "Timing belt", "price1", "731.45")
-	late := ada.Post("/visit", third).Shows(notAdded).Lacks("It is on the log")
-	ada.Attach(third, desktest.PDF("late")).Shows("was not added")
+	late := ada.Post("/visit", third).Shows(notAdded).Lacks(msg("visit.accepted"), msg("repair.checked_in"))
+	ada.Attach(third, desktest.PDF("late")).Shows(msg("visit.finished"))
 	ada.SaveVisit(wantFields(t, late, "work0", "Timing belt", "work1", "")).Shows("731.45 EUR")
 
 	// A different mileage for a signed reading is not reported as saved either.
@@ -203,9 +207,9 @@ func TestOpenVisitsStayListed(t *testing.T) {
 		return nil
 	})
 	ada.SignIn()
-	next := ada.Get("/").Lacks(desktest.VIN(1)).Find(`rel="next" href="([^"]+)"`)
+	next := ada.Get("/").Lacks(desktest.VIN(1)).Link(msg("list.next")).Attr("href")
 	ada.Get(next).Shows(desktest.VIN(1))
-	ada.Post(oldest+"/slip", desktest.Set(nil, "km", "84211")).Shows("can no longer be corrected")
+	ada.Post(oldest+"/slip", desktest.Set(nil, "km", "84211")).Shows(msg("visit.correct.closed"))
 	ada.Post(oldest+"/close", nil).WantStatus(http.StatusOK)
 	ada.Get(next).Lacks(desktest.VIN(1))
 }
@@ -223,11 +227,11 @@ func TestVisitFiles(t *testing.T) {
 	ada.Attach(form, pdf) // a repeated upload adds nothing
 	photo := path + "/papers/" + ada.Attach(form, desktest.GeotaggedJPEG(t)).HTML
 	ada.Attach(form, []byte(heicHeader)).WantStatus(http.StatusOK)
-	ada.SaveVisit(form).Shows("3 files have not been sent").Lacks("attached")
-	ada.Post(path+"/close", nil).Shows("has changed")
+	ada.SaveVisit(form).Shows(msg("visit.files.unsent", "count", "3")).Lacks(msg("visit.files.count"))
+	ada.Post(path+"/close", nil).Shows(msg("visit.changed"))
 	mechanic.Try(invoice).WantStatus(http.StatusForbidden)
 
-	ada.SaveVisit(desktest.Set(form, "work0", "Brakes")).Shows("3 files are attached")
+	ada.SaveVisit(desktest.Set(form, "work0", "Brakes")).Shows(msg("visit.files.count", "count", "3"))
 	d.Drain()
 	wantRows(t, d, 0, "attachment_chunks")
 	if files := d.Cluster.Records(vin)[1].Attachments(); len(files) != 3 || files[2].MediaType != "image/heic" {
@@ -253,14 +257,16 @@ func TestExpiredSessionStoresOnlyItsOwnVisitDraft(t *testing.T) {
 		u.SignIn()
 		return u.Get(signIn.Query().Get("next"))
 	}
-	resume(reader, "Wipers").Shows("Today")
-	wantFields(t, resume(bo, "Clutch").Shows("separate draft"), "work0", "Clutch")
-	own := wantFields(t, resume(ada, "Front brakes").Shows("PDF Remove"), "work0", "Front brakes", "id", form.Get("id"))
+	resume(reader, "Wipers").Shows(msg("today.heading"))
+	wantFields(t, resume(bo, "Clutch").Shows(msg("visit.conflict.hint")), "work0", "Clutch")
+	resumed := resume(ada, "Front brakes")
+	resumed.Button(msg("visit.files.remove")).Shows("PDF")
+	own := wantFields(t, resumed, "work0", "Front brakes", "id", form.Get("id"))
 	wantRows(t, d, 0, "records")
 
 	discard := "/visit/" + form.Get("id") + "/discard"
-	ada.Post(discard, form).Shows("has changed")
-	ada.Post(discard, own).Lacks("unfinished check-ins")
+	ada.Post(discard, form).Shows(msg("visit.changed"))
+	ada.Post(discard, own).Lacks(msg("today.visit_drafts"))
 	wantRows(t, d, 1, "visits")
 	wantRows(t, d, 0, "attachment_chunks")
 }

@@ -29,7 +29,7 @@ func (g *garage) applyAsCompany(vin string) (application string) {
 		"first_name", "Ines", "first_email", "ines@couriers.example",
 		"second_name", "Jo", "second_email", "jo@couriers.example",
 	), map[string][]byte{"file:extract": desktest.PDF("extract"), "file:contract": desktest.PDF("contract")})
-	return g.ada.Get("/clients").Find(`/applications/\d+`)
+	return g.ada.Get("/clients").URL(`/applications/\d+`)
 }
 
 func TestCompanyManagesItsAccounts(t *testing.T) {
@@ -41,21 +41,25 @@ func TestCompanyManagesItsAccounts(t *testing.T) {
 	}
 	approve(g.applyAsCompany(vin)).WantStatus(http.StatusOK)
 	ines, _ := g.join(g.inbox.Wait(t, "ines@").Link())
-	ines.Get("/team").Shows("at least two administrators")
+	ines.Get("/team").Shows(msg("team.administrators"))
 	g.join(g.inbox.Wait(t, "jo@").Link())
 
 	duplicate := g.applyAsCompany(vin)
-	approve(duplicate).Shows("is assigned to Example Couriers")
-	g.ada.Post(duplicate+"/decline", desktest.Set(nil, "reason", "Already a client")).Shows("No applications")
+	approve(duplicate).Shows(msg("client.vins.taken", "name", "Example Couriers"))
+	g.ada.Post(duplicate+"/decline", desktest.Set(nil, "reason", "Already a client")).Shows(msg("application.none"))
 	g.inbox.Wait(t, "Already a client")
 
 	act := func(action string, fields ...string) *desktest.Page {
 		return ines.Post("/team", desktest.Set(url.Values{"do": {action}}, fields...))
 	}
-	self := ines.Get("/team").Lacks("at least two").Find(`close-(\d+)`)
-	act("close-" + self).Shows("at least two administrators")
-	act("access-"+self, "role", "client_financier").Shows("at least two administrators")
-	ines.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).Shows("at least two administrators")
+	closing := func(name string) string {
+		return ines.Get("/team").Row(name).Button(msg("people.close")).Attr("value")
+	}
+	ines.Get("/team").Lacks(msg("team.administrators"), msg("auth.administrators"))
+	self := strings.TrimPrefix(closing("Ines"), "close-")
+	act("close-" + self).Shows(msg("auth.administrators"))
+	act("access-"+self, "role", "client_financier").Shows(msg("auth.administrators"))
+	ines.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).Shows(msg("auth.administrators"))
 	for _, role := range []string{"administrator", "owner", "portal_key"} {
 		act("invite", "name", "Kim", "role", role).WantStatus(http.StatusUnprocessableEntity)
 	}
@@ -75,10 +79,10 @@ func TestCompanyManagesItsAccounts(t *testing.T) {
 	kim.Post(repair, approval).WantStatus(http.StatusUnprocessableEntity).Shows("300.00 EUR")
 	other.Post(repair, approval).WantStatus(http.StatusNotFound)
 	ines.Post(repair, desktest.Set(maps.Clone(approval), "revision", "1")).WantStatus(http.StatusConflict)
-	ines.Post(repair, approval).Shows("312.40 EUR was approved")
+	ines.Post(repair, approval).Shows(msg("portal.repair.approved", "amount", "312.40 EUR"))
 
-	act(ines.Get("/team").Find(`(?s)Kim.*?(close-\d+)`)).Lacks("Kim")
-	kim.Get("/").Shows("Sign in").Lacks(vin)
+	act(closing("Kim")).Lacks("Kim")
+	kim.Get("/").Shows(msg("signin.title")).Lacks(vin)
 }
 
 func TestMailedResetNeedsTheSecondFactor(t *testing.T) {
@@ -100,7 +104,7 @@ func TestMailedResetNeedsTheSecondFactor(t *testing.T) {
 	g.Visitor().Try(g.path(invitation)).WantStatus(http.StatusNotFound)
 	ines, secret := g.join(invitation)
 	for range 2 {
-		visitor.Post("/forgot", desktest.Set(nil, "email", email)).Shows(unknown)
+		visitor.Post("/forgot", desktest.Set(nil, "email", email)).Shows(verbatim(unknown))
 	}
 	g.Drain()
 	g.wantMails(1, "/reset")
@@ -121,10 +125,10 @@ func TestMailedResetNeedsTheSecondFactor(t *testing.T) {
 		t.Error("failures on the portal count against the staff account")
 	}
 
-	reset(g.code(secret)).Shows("Your vehicles")
+	reset(g.code(secret)).Shows(msg("portal.vehicles"))
 	reset(g.code(secret)).WantStatus(http.StatusNotFound)
-	ines.Get("/").Shows("Sign in")
-	signIn(ines, replacement, secret).Shows("Your vehicles")
+	ines.Get("/").Shows(msg("signin.title"))
+	signIn(ines, replacement, secret).Shows(msg("portal.vehicles"))
 	signIn(g.Visitor(), replacement, secret).WantStatus(http.StatusUnauthorized)
 }
 
@@ -149,8 +153,8 @@ func TestEveryPortalRouteIsScoped(t *testing.T) {
 		to.Header.Set("Cookie", name+to.Site().Port()+"="+from.Client.Jar.Cookies(from.Site())[0].Value)
 		return to
 	}
-	copySession(rival, g.PortalVisitor(), "portal").Get("/account").Shows("Sign out")
-	copySession(rival, g.Visitor(), "desk").Get("/account").Lacks("Sign out")
+	copySession(rival, g.PortalVisitor(), "portal").Get("/account").Shows(msg("layout.sign_out"))
+	copySession(rival, g.Visitor(), "desk").Get("/account").Lacks(msg("layout.sign_out"))
 	employee := copySession(g.ada, g.PortalVisitor(), "portal")
 	for _, path := range []string{"/people", "/customers", "/clients", "/visit", "/status", "/key"} {
 		rival.Try(path).WantStatus(http.StatusNotFound)
@@ -200,7 +204,7 @@ func TestBookingsStayPrivateAfterAnUnreadableSale(t *testing.T) {
 	seller.Get(own)
 	seller.Try("/repairs/" + booking.ID).WantStatus(http.StatusNotFound)
 	for _, path := range []string{"/", "/cars/" + vin} {
-		seller.Try(path).Lacks(booking.ID).Find(own)
+		seller.Try(path).Lacks(booking.ID).URL(own)
 	}
 	desktest.Must(t, g.DB.View(t.Context(), func(tx *store.Tx) error {
 		entries, err := selfservice.Appointments(tx, seller.Principal.Client)

@@ -28,6 +28,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+var msg, verbatim = desktest.Msg, desktest.Verbatim
+
 const password = "seven herons cross the weir"
 
 // garage is a dealer's desk with a portal and a mail server.
@@ -70,7 +72,7 @@ func (g *garage) settle() {
 func (g *garage) wantMails(want int, texts ...string) {
 	g.t.Helper()
 	for _, text := range texts {
-		if got := g.inbox.Matching(text); len(got) != want {
+		if got := desktest.Mails(g.t, g.inbox, text); len(got) != want {
 			g.t.Errorf("got %d mails with %q, want %d: %v", len(got), text, want, got)
 		}
 	}
@@ -99,7 +101,7 @@ func (g *garage) join(link string) (user *desktest.User, secret string) {
 	g.t.Helper()
 	user = g.PortalVisitor()
 	page := user.Get(g.path(link))
-	secret = page.Find(`id="secret">(\w+)`)
+	secret = page.Find(`\b[A-Z2-7]{32}\b`)
 	user.Post("/join", page.Form("once", "password", password, "once", g.code(secret))).WantStatus(http.StatusOK)
 	return user, secret
 }
@@ -107,7 +109,7 @@ func (g *garage) join(link string) (user *desktest.User, secret string) {
 // estimate checks a booked vehicle in, and asks its owner to approve work for 312.40 EUR.
 func (g *garage) estimate(order string) {
 	g.t.Helper()
-	checkIn := g.ada.Get("/visit/" + order).Find(`href="(/visit/[^"]+)">\s*Check in`)
+	checkIn := g.ada.Get("/visit/" + order).Link(msg("repair.check_in")).Attr("href")
 	g.ada.SaveVisit(g.ada.Get(checkIn).Form("editor", "do", "save",
 		"km", "84210", "work0", "Brake pads", "price0", "312.40"))
 	g.setStage(order, visits.AwaitingApproval)

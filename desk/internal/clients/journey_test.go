@@ -51,7 +51,7 @@ func (j *journey) acceptInvitation() {
 	b, ada := j.browser, j.ada
 	j.service(j.vin, 31)
 	customer := ada.Post("/customers", ada.Get("/customers").Form("customer", "customer", "Odile Exemple", "email", j.email))
-	access := customer.Find(`href="(/clients/\d+)"`)
+	access := customer.URL(`^/clients/\d+$`)
 	admission := ada.Get(access).Form("do=owner", "vins", j.vin)
 	admission["seen"] = []string{"registration", "identity"}
 	ada.Post(access, admission).WantStatus(http.StatusOK)
@@ -59,7 +59,7 @@ func (j *journey) acceptInvitation() {
 	b.AddAuthenticator()
 	b.Open(j.inbox.Wait(j.t, j.email).Link())
 	b.Click("#new-passkey button")
-	b.See("No notifications.")
+	b.See(msg("notify.none"))
 }
 
 // followReminder advances the clock by a day, after which the service is close enough to trigger a reminder.
@@ -69,7 +69,7 @@ func (j *journey) followReminder() {
 	j.Cluster.Advance(24 * time.Hour)
 	j.ada.SignIn()
 	reminder := j.inbox.Wait(j.t, "/cars/"+j.vin)
-	if reminder.To != j.email || !strings.HasPrefix(reminder.Body, "A service is due soon") {
+	if reminder.To != j.email || !desktest.NewPage(j.t, "text/plain", reminder.Body).Has(msg("reminder.service.soon")) {
 		j.t.Errorf("the reminder is %+v", reminder)
 	}
 	b.Open(reminder.Link())
@@ -77,8 +77,8 @@ func (j *journey) followReminder() {
 	b.Click(`a[href$="/book"]`)
 	b.Fill("[name=request]", "Squeaks outside my house")
 	b.Eval(fmt.Sprintf(`document.querySelector("[name=day]").value = %q`, j.day(1)))
-	b.Click(".action-form button.main")
-	b.See("Your vehicle is booked in")
+	b.Click(`form:has([name=day]) button`)
+	b.See(msg("portal.repair.booked"))
 	j.order = strings.TrimPrefix(b.Eval("location.pathname"), "/repairs/")
 }
 
@@ -86,17 +86,17 @@ func (j *journey) approveAndCollect() {
 	b := j.browser
 	j.estimate(j.order)
 	j.Drain()
-	b.Open(j.inbox.Wait(j.t, "An estimate is waiting").Link())
-	b.See("Approve 312.40 EUR")
+	b.Open(desktest.WaitForMail(j.t, j.inbox, msg("portal.repair.awaiting_approval")).Link())
+	b.See(msg("portal.repair.approve", "amount", "312.40 EUR"))
 	j.inspect("estimate")
 	b.Click("[value=approve]")
-	b.See("Work on your vehicle is in progress.")
+	b.See(msg("portal.repair.in_progress"))
 
 	j.setStage(j.order, visits.Ready)
 	j.setStage(j.order, visits.Collected)
 	b.Open("/")
-	b.See("Your vehicle is ready for collection.")
-	b.See("Your vehicle has been collected.")
+	b.See(msg("portal.repair.ready"))
+	b.See(msg("portal.repair.collected"))
 	j.inspect("home")
 	j.settle()
 	j.wantMails(6, "/repairs/"+j.order) // booked, diagnosing, estimate, in progress, ready, collected
@@ -131,12 +131,13 @@ func (j *journey) sell() {
 	j.Sync()
 	j.PortalVisitor().Get(calendar).Lacks(j.vin, "VEVENT")
 	b.Open("/")
-	b.See("No vehicles.")
-	b.See("No notifications.")
+	b.See(msg("portal.vehicles.none"))
+	b.See(msg("notify.none"))
 
 	next := j.AddOwner("Marc", j.vin)
 	next.Get(car).Shows("84,210").Lacks("Odile", "312.40", "Squeaks", j.order)
 	next.Try("/repairs/" + j.order).WantStatus(http.StatusNotFound)
 	j.settle()
-	next.Get("/").Lacks("estimate", "opened a link")
+	next.Get("/").Lacks(msg("portal.repair.awaiting_approval"), msg("portal.repair.approved"),
+		msg("reminder.reader.link"))
 }

@@ -34,17 +34,20 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	log.Advance(time.Second) // reads are logged in whole seconds, and an owner sees only those after the assignment
 	_, err := log.As(desktest.Manufacturer).Proof(t.Context(), record.VehicleSubject(vin))
 	desktest.Must(t, err)
-	owner.WaitFor("/cars/"+vin, "Example Motors (example) last read")
+	owner.WaitFor("/cars/"+vin, msg("readers.read", "member", "Example Motors (example)"))
 	scan(`"brake_pad_wear":{"fl":85},` + misfire)
 	g.Stop()
 	g.Start()
 	scan(`"brake_pad_wear":{"fl":86},` + misfire)
 
-	all := []string{"service is due soon", "certificate expires", "Recall 26V-014", "brake pads", "P0301", "has read your"}
+	all := []string{
+		msg("reminder.service.soon"), msg("reminder.inspection.soon"), msg("reminder.recall", "campaign", "26V-014"),
+		msg("reminder.pads.front"), "P0301", msg("reminder.reader"),
+	}
 	g.wantMails(1, all...)
 	g.wantMails(len(all), "")
 	home := owner.Get("/").Shows(all...)
-	owner.Post("/notifications/read", desktest.Set(nil, "upto", home.Find(`name="upto" value="(\d+)`))).Lacks(`"upto"`)
+	owner.Post("/notifications/read", desktest.Set(nil, "upto", home.Values("upto")[0])).Lacks(msg("notify.mark_read"))
 	owner.Get("/cars/"+vin).Shows("26V-014", "P0301", "86")
 	scan(`"mil_on":false`)
 	scan(misfire)
@@ -54,13 +57,17 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	log.Enter(desktest.Manufacturer, "warranty.cover/1", vin, `{"coverage":"powertrain","starts":"2020-01-02",
 		"ends":"2099-01-01","parts_groups":["engine"],"transferable":true}`)
 	g.settle()
-	g.wantMails(1, "Repair at")
+	g.wantMails(1, msg("reminder.repair"))
 	owner.Get("/cars/" + vin).Shows("1 January 2099")
 
 	mailer := g.PortalVisitor()
-	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`id="address">([^<]+)`))
-	feed := mailer.Get(calendar).Shows("Service due", "Inspection due", "Recall")
-	feed.Find(`\r\nDTSTART;VALUE=DATE:` + strings.ReplaceAll(g.day(10), "-", "") + `\r\n`)
+	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`http\S+`))
+	feed := mailer.Get(calendar).Shows(msg("notify.kind.service"), msg("notify.kind.inspection"),
+		msg("notify.kind.recall"))
+	if start := "\r\nDTSTART;VALUE=DATE:" + strings.ReplaceAll(g.day(10), "-",
+		"") + "\r\n"; !strings.Contains(feed.HTML, start) {
+		t.Errorf("the calendar lacks %q: %s", start, feed.HTML)
+	}
 	owner.Post("/settings/calendar", desktest.Set(nil, "do", "disable"))
 	mailer.Try(calendar).WantStatus(http.StatusNotFound)
 
@@ -68,14 +75,14 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	unsubscribe := g.path(strings.Trim(header.Get("List-Unsubscribe"), "<>"))
 	mailer.Get(unsubscribe)
 	scan(`"soh_100":6500`)
-	g.wantMails(1, "traction battery")
+	g.wantMails(1, msg("reminder.traction"))
 	if got := header.Get("List-Unsubscribe-Post"); got != "List-Unsubscribe=One-Click" {
 		t.Errorf("List-Unsubscribe-Post is %q", got)
 	}
-	mailer.PostFiles(unsubscribe, desktest.Set(nil, "List-Unsubscribe", "One-Click"), nil).Shows("You have unsubscribed")
+	mailer.PostFiles(unsubscribe, desktest.Set(nil, "List-Unsubscribe", "One-Click"), nil).Shows(msg("unsubscribe.done"))
 	scan(`"mil_on":true`)
-	owner.Get("/").Shows("warning light is on")
-	g.wantMails(0, "warning light")
+	owner.Get("/").Shows(msg("reminder.light"))
+	g.wantMails(0, msg("reminder.light"), msg("reminder.light_and_codes"))
 }
 
 func TestOwnerRequests(t *testing.T) {
@@ -87,18 +94,19 @@ func TestOwnerRequests(t *testing.T) {
 	g.ada.CheckIn(vin, "84210", "work0", "Brake pads", "price0", "312.40")
 	g.Drain()
 
-	owner.Get(car+"?cost=300").Shows("Brake pads", "312.40").Lacks("Oil change")
-	owner.Get(car + "?work=oil").Shows("Oil change").Lacks("Brake pads")
-	owner.Get(car+"?from="+g.day(-301)+"&to="+g.day(-299)).Shows("Oil change", "1 of").Lacks("Brake pads")
+	owner.Get(car+"?cost=300").Shows(verbatim("Brake pads"), "312.40").Lacks(verbatim("Oil change"))
+	owner.Get(car + "?work=oil").Shows(verbatim("Oil change")).Lacks(verbatim("Brake pads"))
+	owner.Get(car+"?from="+g.day(-301)+"&to="+g.day(-299)).
+		Shows(verbatim("Oil change"), msg("history.matching", "matching", "1")).Lacks(verbatim("Brake pads"))
 	if report := g.Cluster.Verify(vin, []byte(owner.Get(car+"/proof").HTML)); !report.Verified {
 		t.Errorf("the owner's proof does not verify: %v", report.Failure)
 	}
 
-	link := owner.Post(car+"/share", nil).Find(`id="link" href="([^"]+)`)
+	link := owner.Post(car+"/share", nil).URL(`^https://check\.example/.+`)
 	g.Drain()
 	desktest.Must(t, g.openLink(link))
-	owner.Post(car+"/stop", desktest.Set(nil, "grant", owner.Get(car).Find(`name="grant" value="(\w+)`)))
-	owner.WaitFor(car, "access has ended")
+	owner.Post(car+"/stop", desktest.Set(nil, "grant", owner.Get(car).Button(msg("readers.revoke")).Attr("value")))
+	owner.WaitFor(car, msg("portal.reader.ended"))
 	if g.openLink(link) == nil {
 		t.Error("the revoked link still works")
 	}
@@ -109,7 +117,7 @@ func TestOwnerRequests(t *testing.T) {
 	for range 2 {
 		owner.PostFiles(car+"/receipt", receipt, map[string][]byte{"file:receipt": desktest.PDF("Odile's address")})
 	}
-	document := owner.WaitFor(car, "Garage Dupont").Find(`href="(/cars/\w+/documents/[^"]+)`)
+	document := owner.WaitFor(car, "Garage Dupont").URL(`^/cars/\w+/documents/.+`)
 	owner.Get(document).Shows("Odile's address")
 
 	// A correction of the dealer's own reading would take effect unreviewed if the portal signed it.
@@ -117,11 +125,13 @@ func TestOwnerRequests(t *testing.T) {
 	owner.PostFiles(car+"/correction", owner.Get(car+"/correction").Form("target", "km", "80000"), proof)
 	ticket, err := g.Help.Thread(t.Context(), g.ada.Principal, 1, "")
 	desktest.Must(t, err)
-	if message := ticket.Messages.Items[0]; !strings.Contains(message.Body, "should be 80,000") || len(message.Files) != 1 {
+	message := ticket.Messages.Items[0]
+	desktest.NewPage(t, "text/plain", message.Body+" .").Shows(msg("portal.correction.text", "mileage", "80,000 km"))
+	if len(message.Files) != 1 {
 		t.Errorf("the ticket has the message %+v", message)
 	}
 	owner.PostFiles(car+"/correction", owner.Get(car+"/correction").Form("target", "target", foreign, "km", "50000"), proof)
-	owner.WaitFor(car, "Correction")
+	owner.WaitFor(car, msg("locale:record.correction.requested"))
 	g.Drain()
 	added := g.Cluster.Records(vin)[before:]
 	if len(added) != 2 || added[1].Body.Get("target").Str != foreign || added[0].Actor != fmt.Sprint(owner.Signer) {
@@ -132,8 +142,9 @@ func TestOwnerRequests(t *testing.T) {
 	g.Cluster.Advance(2 * time.Second)
 	next := g.AddOwner("Marc", vin)
 	owner.Try(car).WantStatus(http.StatusForbidden)
-	next.Get(car).Shows("Brake pads").Lacks("Odile", "312.40", "/documents/", "/repairs/", "access has ended")
-	next.Get(car + "?cost=300").Lacks("Brake pads")
+	next.Get(car).Shows(verbatim("Brake pads")).
+		Lacks("Odile", "312.40", "/documents/", "/repairs/", msg("portal.reader.ended"))
+	next.Get(car + "?cost=300").Lacks(verbatim("Brake pads"))
 	next.Try(document).WantStatus(http.StatusForbidden)
 
 	// A sale ends access even if it is dated before the assignment.
@@ -150,27 +161,27 @@ func TestOwnerAppliesAndLeavesWithoutMail(t *testing.T) {
 	g.service(vin, 10)
 	ada.CheckIn(vin, "84210", "customer", "Odile Exemple", "phone", "06 39 98 12 34", "plate", "AB-123-CD",
 		"work0", "Brake pads", "price0", "312.40")
-	visitor.Get("/forgot").Shows("Your dealer")
+	visitor.Get("/forgot").Shows(msg("reset.in_person"))
 	visitor.PostFiles("/apply/owner",
-		visitor.Get(visitor.Get("/").Find(`/apply/owner`)).Form("vins",
+		visitor.Get(visitor.Get("/").URL(`/apply/owner`)).Form("vins",
 			"customer", "Odile Exemple", "email", "odile@owner.example", "vins", vin),
 		map[string][]byte{"file:registration": desktest.PDF("scan"), "file:identity": desktest.PDF("scan")},
-	).Shows("Application received")
+	).Shows(msg("apply.received"))
 
-	application := ada.Get("/clients").Find(`/applications/\d+`)
-	ada.Get(application + "/documents/1").Shows("scan")
+	application := ada.Get("/clients").URL(`/applications/\d+`)
+	ada.Get(application + "/documents/1").Shows(verbatim("scan"))
 	approval := ada.Get(application).Form("do=owner", "seen", "registration", "since", g.day(-400))
-	ada.Post(application, approval).Shows("Check and tick every document.")
+	ada.Post(application, approval).Shows(msg("client.seen.missing"))
 	approval.Add("seen", "identity")
-	owner, _ := g.join(ada.Post(application, approval).Lacks("by email").Find(`<code>(http[^<]+)`))
+	owner, _ := g.join(ada.Post(application, approval).Lacks(msg("invitation.mailed")).Find(`http\S+`))
 	ada.Try(application + "/documents/1").WantStatus(http.StatusNotFound)
 
-	owner.WaitFor("/", "A service is due soon")
+	owner.WaitFor("/", msg("reminder.service.soon"))
 	owner.Get("/cars/" + vin).Shows("312.40")
 	owner.Get("/settings/export").Shows("Odile Exemple", "odile@owner.example", "06 39 98 12 34", "AB-123-CD", vin)
-	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`id="address">([^<]+)`))
+	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`http\S+`))
 	owner.Post("/settings/erase", nil).WantStatus(http.StatusUnprocessableEntity)
-	owner.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).Shows("has been erased")
+	owner.Post("/settings/erase", desktest.Set(nil, "confirm", "yes")).Shows(msg("portal.erase.done"))
 	visitor.Try(calendar).WantStatus(http.StatusNotFound)
 
 	queries := storetest.Read(t, g.DB, func(tx *store.Tx) ([]string, error) {

@@ -146,10 +146,64 @@ func (b *Browser) Wait(condition string) {
 	}
 }
 
-// See waits until the page shows a text.
-func (b *Browser) See(text string) {
+// visibleCopy returns the markup of the page without its hidden elements. Each element's data-selector attribute
+// selects the original.
+const visibleCopy = `{
+	const inert = document.implementation.createHTMLDocument();
+	const copy = (element, selector) => {
+		const result = inert.importNode(element);
+		result.setAttribute("data-selector", selector);
+		let position = 0;
+		for (const child of element.childNodes) {
+			if (child.nodeType !== Node.ELEMENT_NODE) {
+				result.append(inert.importNode(child));
+				continue;
+			}
+			position++;
+			if (child.checkVisibility() || getComputedStyle(child).display === "contents") {
+				result.append(copy(child, selector + " > :nth-child(" + position + ")"));
+			}
+		}
+		return result;
+	};
+	document.readyState === "complete" ? copy(document.documentElement, ":root").outerHTML : "";
+}`
+
+// WaitUntil waits until the visible part of the page passes some assertions.
+func (b *Browser) WaitUntil(assert func(*Page)) {
 	b.t.Helper()
-	b.Wait(fmt.Sprintf(`document.body.innerText.includes(%q)`, text))
+	for deadline := time.Now().Add(stepTimeout); ; time.Sleep(30 * time.Millisecond) {
+		// Errors are expected while the browser moves between pages.
+		markup, err := b.evaluate(visibleCopy)
+		if markup != "" {
+			if err = NewPage(b.t, "text/html", markup).Check(assert); err == nil {
+				return
+			}
+		}
+		if time.Now().After(deadline) {
+			b.check(fmt.Errorf("timed out (last error: %v)", err))
+		}
+	}
+}
+
+// See waits until the page shows all the given texts. See Page.Shows.
+func (b *Browser) See(texts ...string) {
+	b.t.Helper()
+	b.WaitUntil(func(page *Page) { page.Shows(texts...) })
+}
+
+// Link waits for a visible link with a name, and returns a CSS selector for it.
+func (b *Browser) Link(name string) (selector string) {
+	b.t.Helper()
+	b.WaitUntil(func(page *Page) { selector = page.Link(name).Attr("data-selector") })
+	return selector
+}
+
+// Button waits for a visible button with a name, and returns a CSS selector for it.
+func (b *Browser) Button(name string) (selector string) {
+	b.t.Helper()
+	b.WaitUntil(func(page *Page) { selector = page.Button(name).Attr("data-selector") })
+	return selector
 }
 
 // Click clicks the first element that matches a CSS selector.

@@ -3,4 +3,7 @@
 //
 // A log and its desks share one clock, which tests can advance. Every page that a User loads is checked for missing
 // translations and internal errors.
+//
+// Tests name messages by ID ([Msg]) and find elements by heading, label or role ([Page]), so they do not depend on
+// wording or markup.
 package desktest

@@ -76,7 +76,7 @@ func (u *User) Do(method, path, contentType string, body io.Reader) *Page {
 		HTML: string(content), t: u.t,
 	}
 	if strings.HasPrefix(page.Header.Get("Content-Type"), "text/") {
-		page.Lacks("⟦", "<no value>")
+		page.WantTranslated()
 	}
 	if page.Status == http.StatusInternalServerError {
 		u.t.Errorf("%s %s: internal error", method, path)
@@ -97,13 +97,17 @@ func (u *User) Get(path string) *Page {
 }
 
 // WaitFor reloads a page until it shows a text.
-func (u *User) WaitFor(path, text string) (page *Page) {
+func (u *User) WaitFor(path, text string) *Page {
+	u.t.Helper()
+	return u.WaitUntil(path, func(page *Page) { page.Shows(text) })
+}
+
+// WaitUntil reloads a page until it passes some assertions.
+func (u *User) WaitUntil(path string, assert func(*Page)) (page *Page) {
 	u.t.Helper()
 	Eventually(u.t, func() error {
-		if page = u.Try(path); !strings.Contains(page.Text(), text) {
-			return fmt.Errorf("%s does not show %q: %s", path, text, page.Text())
-		}
-		return nil
+		page = u.Try(path)
+		return page.Check(assert)
 	})
 	return page
 }
@@ -173,5 +177,9 @@ func (u *User) SaveVisit(visit url.Values) *Page {
 // CheckIn saves a new visit, waits until it is on the log and returns its page.
 func (u *User) CheckIn(vin, mileage string, fields ...string) *Page {
 	u.t.Helper()
-	return u.WaitFor(u.SaveVisit(u.NewVisit(vin, mileage, fields...)).Path, "It is on the log.")
+	return u.WaitUntil(u.SaveVisit(u.NewVisit(vin, mileage, fields...)).Path, func(page *Page) {
+		if !page.Has(Msg("repair.checked_in")) {
+			page.Shows(Msg("visit.accepted"))
+		}
+	})
 }

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"path"
 	"regexp"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -127,3 +129,21 @@ func (c catalogue) localizers() map[Language]*goi18n.Localizer {
 // Has reports whether the catalogue has a message with this ID. Use it when the ID is built from a code in a record,
 // because such a code may have no translation.
 func Has(id string) bool { return active().messages[id] != nil }
+
+// IDs lists the messages that are loaded.
+func IDs() []string { return slices.Collect(maps.Keys(active().messages)) }
+
+// Templates returns a message as its file defines it: the singular, if there is one, and then the general form. Tests
+// use it to recognise the message on a page. It returns nil if the ID is unknown.
+func Templates(id string, lang Language) (forms []string) {
+	message := active().messages[id][lang]
+	if message == nil {
+		return nil
+	}
+	for _, form := range []string{message.One, message.Other} {
+		if form != "" {
+			forms = append(forms, strings.NewReplacer("{{.", "{", "}}", "}").Replace(form))
+		}
+	}
+	return forms
+}
