@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -65,10 +66,14 @@ func TestChecksFallOnTheDaysOfChange(t *testing.T) {
 
 func TestWearOutlastsAScanWithoutIt(t *testing.T) {
 	var scans []*record.Record
-	for _, step := range []struct{ scan, want string }{
-		{`{"brake_pad_wear":{"fl":85,"rl":79}}`, "The front brake pads are 85% worn."},
-		{`{"battery_12v_mv":12600}`, "The front brake pads are 85% worn."},
-		{`{"battery_12v_mv":11800,"brake_pad_wear":{"fl":0}}`, "The starter battery is weak (11.8 V)."},
+	worn := i18n.M("reminder.pads.front", "wear", 85)
+	for _, step := range []struct {
+		scan string
+		want i18n.Message
+	}{
+		{`{"brake_pad_wear":{"fl":85,"rl":79}}`, worn},
+		{`{"battery_12v_mv":12600}`, worn},
+		{`{"battery_12v_mv":11800,"brake_pad_wear":{"fl":0}}`, i18n.M("reminder.starter", "volts", "11.8")},
 	} {
 		body, err := jcs.Read([]byte(step.scan))
 		if err != nil {
@@ -76,7 +81,7 @@ func TestWearOutlastsAScanWithoutIt(t *testing.T) {
 		}
 		scans = append(scans, &record.Record{Body: body, EventTime: noon})
 		f := &findings{now: noon}
-		if f.addCondition(scans); f.text() != step.want {
+		if f.addCondition(scans); f.text() != step.want.String() {
 			t.Errorf("after %s: got %q, want %q", step.scan, f.text(), step.want)
 		}
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/profiles/profilestest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/internal/export"
 )
@@ -69,37 +71,44 @@ func TestBadFileNamesTheRowAndChangesNothing(t *testing.T) {
 	f := profilestest.New(t)
 	f.AddCustomer(customers.Contact{Name: "Never handed over"})
 	const valid = "id,date,name,email,customer,customer_id,vin,mileage,amount\n1,2027-01-04,Odile,,,,,,\n"
-	for row, want := range map[string]string{
-		",2027-01-04,Marc,,,,,,":          "Row 3, column id: This field is required",
-		"1,2027-01-04,Marc,,,,,,":         "Row 3, column id: An earlier row",
-		"1.2E+15,2027-01-04,Marc,,,,,,":   "Row 3, column id: A spreadsheet has rounded",
-		"2,,Marc,,,,,,":                   "Row 3, column date",
-		"2,2027-02-30,Marc,,,,,,":         "Row 3, column date",
-		"2,03/04/2027,Marc,,,,,,":         "Row 3, column date: This date is ambiguous",
-		"2,46000,Marc,,,,,,":              "Row 3, column date",
-		"2,2027-01-04,Marc,marc,,,,,":     "Row 3, column email",
-		"2,2027-01-04,,m@a.example,,,,,":  "Row 3, column name",
-		"2,2027-01-04,,,,C-9,,,":          "Row 3, column name",
-		"2,2027-01-04,,,1,,,,":            "Row 3, column customer: This customer number is unknown",
-		"2,2027-01-04,,,99,,,,":           "Row 3, column customer: This customer number is unknown",
-		"2,2027-01-04,Marc,,,,VF1,,":      "Row 3, column vin",
-		"2,2027-01-04,Marc,,,,,4.5,":      "Row 3, column mileage",
-		"2,2027-01-04,Marc,,,,,300 ft,":   "Row 3, column mileage",
-		"2,2027-01-04,Marc,,,,,,1.250":    "Row 3, column amount",
-		"2,2027-01-04,Marc,,,,,,,surplus": "Row 3 does not match",
+	for row, want := range map[string]i18n.Message{
+		",2027-01-04,Marc,,,,,,":          inRow3("id", "problem", i18n.M("form.required")),
+		"1,2027-01-04,Marc,,,,,,":         inRow3("id", "problem", i18n.M("factimport.error.repeated")),
+		"1.2E+15,2027-01-04,Marc,,,,,,":   inRow3("id", "problem", i18n.M("parts.error.rounded")),
+		"2,,Marc,,,,,,":                   inRow3("date"),
+		"2,2027-02-30,Marc,,,,,,":         inRow3("date"),
+		"2,03/04/2027,Marc,,,,,,":         inRow3("date", "problem", i18n.M("factimport.error.date_order")),
+		"2,46000,Marc,,,,,,":              inRow3("date"),
+		"2,2027-01-04,Marc,marc,,,,,":     inRow3("email"),
+		"2,2027-01-04,,m@a.example,,,,,":  inRow3("name"),
+		"2,2027-01-04,,,,C-9,,,":          inRow3("name"),
+		"2,2027-01-04,,,1,,,,":            inRow3("customer", "problem", i18n.M("identity.error.number")),
+		"2,2027-01-04,,,99,,,,":           inRow3("customer", "problem", i18n.M("identity.error.number")),
+		"2,2027-01-04,Marc,,,,VF1,,":      inRow3("vin"),
+		"2,2027-01-04,Marc,,,,,4.5,":      inRow3("mileage"),
+		"2,2027-01-04,Marc,,,,,300 ft,":   inRow3("mileage"),
+		"2,2027-01-04,Marc,,,,,,1.250":    inRow3("amount"),
+		"2,2027-01-04,Marc,,,,,,,surplus": i18n.M("form.table.row", "row", "3"),
 	} {
-		if _, err := f.TryImport(afterSales, "service", valid+row); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := f.TryImport(afterSales, "service", valid+row); !form.Reports(err, want) {
 			t.Errorf("%s: got %v, want %s", row, err, want)
 		}
 	}
 	for file, want := range map[string]string{
 		"id,date,name,score\n1,2027-01-04,Odile,3": `"score" is unknown`,
 		"id,name\n1,Odile":                         `"date" is missing`,
-		"id,date,name":                             "between 1 and 5,000",
-		"id,date\n" + strings.Repeat("1,2\n", factimport.MaxRows+1): "between 1 and 5,000",
-		strings.Repeat(" ", factimport.MaxFileBytes+1):              "too large",
 	} {
 		if _, err := f.TryImport(afterSales, "service", file); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: got %v, want %s", file, err, want)
+		}
+	}
+	rowCount := i18n.M("form.table.rows", "limit", 5000)
+	for file, want := range map[string]i18n.Message{
+		"id,date,name": rowCount,
+		"id,date\n" + strings.Repeat("1,2\n", factimport.MaxRows+1): rowCount,
+		strings.Repeat(" ", factimport.MaxFileBytes+1):              i18n.M("form.file_too_large"),
+	} {
+		if _, err := f.TryImport(afterSales, "service", file); !form.Reports(err, want) {
 			t.Errorf("%.40q: got %v, want %s", file, err, want)
 		}
 	}
@@ -227,7 +236,7 @@ func TestReportedConsents(t *testing.T) {
 		"2027-03-01,service,post,yes,2027-01-01": "expires",
 	} {
 		_, err := report("2027-03-01,marketing,post,yes,2028-02-01", row)
-		if err == nil || !strings.Contains(err.Error(), "Row 3, column "+column) {
+		if !form.Reports(err, inRow3(column)) {
 			t.Errorf("%s: %v", row, err)
 		}
 	}
@@ -243,4 +252,9 @@ func BenchmarkLargestImport(b *testing.B) {
 		}
 		f.Import(afterSales, "service", lines...)
 	}
+}
+
+// inRow3 returns the error of a cell in the third row, with any further arguments.
+func inRow3(column string, args ...any) i18n.Message {
+	return i18n.M("form.table.cell", append([]any{"row", 3, "column", column}, args...)...)
 }

@@ -2,6 +2,7 @@ package form
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
@@ -37,6 +38,20 @@ func (e Errors) Error() string {
 
 // Unwrap gives the errors the stable code "field".
 func (e Errors) Unwrap() error { return fault.New("field", "", e.Error()) }
+
+// Reports lets tests recognise an error without its wording. It reports whether err includes a message, or, if want
+// is from i18n.Raw, whether that text is the error's code or the name of an invalid field.
+func Reports(err error, want i18n.Message) bool {
+	fields, _ := errors.AsType[Errors](err)
+	if want.ID == "" {
+		return err != nil && (fault.Code(err) == want.String() || !fields[want.String()].IsZero())
+	}
+	messages := slices.Collect(maps.Values(fields))
+	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
+		messages = append(messages, refusal.Message)
+	}
+	return slices.ContainsFunc(messages, func(message i18n.Message) bool { return message.Includes(want) })
+}
 
 // Kind selects the control that is rendered for a field.
 type Kind string

@@ -55,6 +55,26 @@ func list(id string, items []Message) Message {
 // IsZero reports whether the message is empty.
 func (m Message) IsZero() bool { return m.ID == "" && len(m.args) == 0 }
 
+// Includes reports whether m, or a message among its arguments, has the ID of want and the arguments that want
+// specifies. Arguments are equal if they print alike.
+func (m Message) Includes(want Message) bool {
+	printer, matched := NewPrinter(English, time.UTC), 0
+	for i := 1; i < len(m.args); i += 2 {
+		nested, isMessage := m.args[i].(Message)
+		if isMessage && nested.Includes(want) {
+			return true
+		}
+		for j := 1; j < len(want.args); j += 2 {
+			wanted, _ := want.args[j].(Message)
+			equal := isMessage && nested.Includes(wanted) || printer.Format(m.args[i]) == printer.Format(want.args[j])
+			if m.args[i-1] == want.args[j-1] && equal {
+				matched++
+			}
+		}
+	}
+	return m.ID != "" && m.ID == want.ID && matched == len(want.args)/2
+}
+
 // String returns the English text, for diagnostic logs and the command line.
 func (m Message) String() string { return NewPrinter(English, time.UTC).Text(m) }
 

@@ -71,3 +71,24 @@ func TestErrorHasAStableCode(t *testing.T) {
 		t.Errorf("got %q with code %s and hint %q", err, fault.Code(err), fault.Hint(err))
 	}
 }
+
+func TestIncludes(t *testing.T) {
+	message := M("form.table.cell", "row", "3", "column", "price", "problem", M("form.too_long", "limit", 1000))
+	for _, test := range []struct {
+		part Message
+		want bool
+	}{
+		{M("form.table.cell"), true},
+		{M("form.table.cell", "row", 3, "problem", M("form.too_long")), true},
+		{M("form.too_long", "limit", "1,000"), true},
+		{M("form.too_long", "limit", 999), false},
+		{M("form.table.cell", "row", 3, "column", "name"), false},
+		{M("form.table.cell", "colour", "price"), false},
+		{M("form.required"), false},
+		{Message{}, false},
+	} {
+		if message.Includes(test.part) != test.want {
+			t.Errorf("%+v: want %t", test.part.ID, test.want)
+		}
+	}
+}

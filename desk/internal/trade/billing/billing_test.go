@@ -13,6 +13,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
@@ -57,10 +59,10 @@ func (f *fixture) must(err error) {
 	}
 }
 
-func (f *fixture) refuses(err error, text string) {
+func (f *fixture) refuses(err error, want i18n.Message) {
 	f.t.Helper()
-	if err == nil || !strings.Contains(err.Error(), text) {
-		f.t.Errorf("got the error %v, want %q", err, text)
+	if !form.Reports(err, want) {
+		f.t.Errorf("got the error %v, want %q", err, want)
 	}
 }
 
@@ -152,27 +154,35 @@ func TestBadInputChangesNothing(t *testing.T) {
 	f := newFixture(t)
 	pounds := draftOf(1, 1)
 	pounds.Currency = "GBP"
-	for text, draft := range map[string]billing.Draft{
-		"nothing to invoice": draftOf(1), "Line 1": draftOf(0, 1), "negative": draftOf(1, -1),
-		"too large": draftOf(4, 1<<62), "in EUR": pounds,
-	} {
+	onlyEuros := i18n.M("billing.wrong_currency", "currency", "EUR")
+	refusesDraft := func(draft billing.Draft, want i18n.Message) {
+		t.Helper()
 		_, err := f.tryIssue(draft)
-		f.refuses(err, text)
+		f.refuses(err, want)
 	}
+	refusesDraft(draftOf(1), i18n.M("billing.no_lines"))
+	refusesDraft(draftOf(0, 1), i18n.M("billing.bad_line", "line", 1))
+	refusesDraft(draftOf(1, -1), i18n.M("billing.negative"))
+	refusesDraft(draftOf(4, 1<<62), i18n.M("billing.too_large"))
+	refusesDraft(pounds, onlyEuros)
 	want(t, "first number", f.issue(draftOf(1, 1)).Number, "INV-2026-00001")
 
-	for text, change := range map[string]func(*billing.Seller){
-		"IBAN":        func(s *billing.Seller) { s.IBAN = strings.Replace(s.IBAN, "14", "41", 1) },
-		"ISO country": func(s *billing.Seller) { s.Country = "UK" },
-		"VAT number":  func(s *billing.Seller) { s.VATID = "123456789" },
-		"in EUR":      func(s *billing.Seller) { s.Currency = "CHF" },
-		"another tab": func(s *billing.Seller) { s.Revision-- },
+	for _, test := range []struct {
+		want   i18n.Message
+		change func(*billing.Seller)
+	}{
+		{i18n.M("billing.bad_iban"), func(s *billing.Seller) { s.IBAN = strings.Replace(s.IBAN, "14", "41", 1) }},
+		{i18n.M("billing.bad_country"), func(s *billing.Seller) { s.Country = "UK" }},
+		{i18n.M("billing.bad_vat_id"), func(s *billing.Seller) { s.VATID = "123456789" }},
+		{onlyEuros, func(s *billing.Seller) { s.Currency = "CHF" }},
+		{i18n.Raw("desk_conflict"), func(s *billing.Seller) { s.Revision-- }},
 	} {
 		seller := f.state().Seller
-		change(&seller)
-		f.refuses(f.SaveSeller(t.Context(), admin, seller), text)
+		test.change(&seller)
+		f.refuses(f.SaveSeller(t.Context(), admin, seller), test.want)
 	}
-	f.refuses(f.changeTerms(admin, func(terms *billing.Terms) { terms.Category = ubl.ReverseCharge }), "VAT number")
+	f.refuses(f.changeTerms(admin, func(terms *billing.Terms) { terms.Category = ubl.ReverseCharge }),
+		i18n.M("billing.bad_vat_id"))
 }
 
 func TestCreditNotesAddUpToTheInvoice(t *testing.T) {
@@ -187,10 +197,10 @@ func TestCreditNotesAddUpToTheInvoice(t *testing.T) {
 	want(t, "balance", f.state().Balance.Hundredths, 0)
 	for _, quantities := range []map[int]int64{{0: 1}, {0: -1}, {7: 1}} {
 		_, err := f.credit(invoice, quantities)
-		f.refuses(err, "from 0 to 0")
+		f.refuses(err, i18n.M("billing.bad_number", "limit", "0"))
 	}
 	_, err := f.credit(f.issue(draftOf(1, 100_00, -10_00)), map[int]int64{0: 1})
-	f.refuses(err, "discount")
+	f.refuses(err, i18n.M("billing.over_credit"))
 }
 
 func TestSpendingLimitCountsOpenOrders(t *testing.T) {
@@ -206,7 +216,7 @@ func TestSpendingLimitCountsOpenOrders(t *testing.T) {
 	want(t, "warning below 80%", f.warning, "")
 	f.must(reserve("order/1", 800_00))
 	want(t, "warned at 80%", strings.Contains(f.warning, "240.00"), true)
-	f.refuses(reserve("order/2", 200_01), "exceed the spending limit")
+	f.refuses(reserve("order/2", 200_01), i18n.M("billing.over_limit"))
 
 	invoice := f.issue(draftOf(1, 300_00))
 	want(t, "available after a partial invoice", f.state().Available().Hundredths, 240_00)
@@ -255,7 +265,7 @@ func TestPaymentImportIsAtomicAndRepeatable(t *testing.T) {
 		"2026-12-31;5;T3;INV-2026-00001;2": "invoice",
 	} {
 		_, err := f.ImportPayments(t.Context(), admin, []byte(good+row))
-		f.refuses(err, "Row 4, column "+column)
+		f.refuses(err, i18n.M("form.table.cell", "row", "4", "column", column))
 	}
 	respelt := strings.NewReplacer("30.12.2026", "30/12/2026", "2026-12-31", "20261231").Replace(good)
 	for i, expected := range []billing.ImportResult{{Added: 2}, {Skipped: 2}, {Skipped: 2}} {

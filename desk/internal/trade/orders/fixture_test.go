@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -100,10 +102,10 @@ func (f fixture) must(err error) {
 	}
 }
 
-func (f fixture) refused(err error, text string) {
+func (f fixture) refused(err error, want i18n.Message) {
 	f.t.Helper()
-	if err == nil || !strings.Contains(err.Error(), text) {
-		f.t.Errorf("got %v, want an error with %q", err, text)
+	if !form.Reports(err, want) {
+		f.t.Errorf("got %v, want an error with %q", err, want)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
@@ -207,7 +208,7 @@ func (f fixture) checkCatalogue() {
 				f.equal(price, o.Lines[0].Price)
 			}
 			_, err := f.Get(f.ctx, users[1], o.ID)
-			f.refused(err, "does not exist")
+			f.refused(err, i18n.Raw("not_found"))
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
@@ -35,23 +36,23 @@ func TestPricesDatesAndPartialShipment(t *testing.T) {
 
 	f.publish("number,name,price\nPAD-1,Brake pads,99.00\n")
 	stale := *o
-	f.refused(f.apply(buyer, o, Ship, 1, 0), "permission")
-	f.refused(f.apply(supplier, o, Ship, 1, 1), "quantities[1]")
+	f.refused(f.apply(buyer, o, Ship, 1, 0), i18n.Raw("forbidden"))
+	f.refused(f.apply(supplier, o, Ship, 1, 1), i18n.Raw("quantities[1]"))
 	f.must(f.apply(supplier, o, Ship, 1, 0))
-	f.refused(f.apply(supplier, &stale, Ship, 1, 0), "another tab")
+	f.refused(f.apply(supplier, &stale, Ship, 1, 0), i18n.Raw("desk_conflict"))
 	f.must(f.apply(buyer, o, Redirect))
 	f.must(f.apply(supplier, o, Ship, 2, 0))
 	f.equal("partly_shipped 1 Depot Road 2 New Street", o.State, o.Shipments[0].Address, o.Shipments[1].Address)
 	f.must(f.apply(buyer, o, Cancel))
-	f.refused(f.apply(buyer, o, Cancel), "not possible")
-	f.refused(f.apply(buyer, o, Redirect), "not possible")
+	f.refused(f.apply(buyer, o, Cancel), i18n.M("parts.error.state"))
+	f.refused(f.apply(buyer, o, Redirect), i18n.M("parts.error.state"))
 	f.equal("shipped 171.60 EUR 0.00 EUR", o.State, f.account(1).Balance, f.account(1).OpenOrders)
 
 	f.receive("Local", "pad1", 1)
 	d.Method, d.Warehouse = Consolidated, "central"
 	o = f.order(buyer, d)
 	f.equal("[{2 Central 2 3}] 2027-03-17 2027-03-17", o.Lines[0].Reservations, o.Lines[0].Promised, o.Lines[1].Promised)
-	f.refused(f.apply(supplier, o, Ship, 3, 0), "in full")
+	f.refused(f.apply(supplier, o, Ship, 3, 0), i18n.M("parts.error.consolidated"))
 	f.checkBooks()
 }
 
@@ -63,28 +64,31 @@ func TestRefusedAndTestOrdersChangeNothing(t *testing.T) {
 	f.must(f.Billing.SaveTerms(f.ctx, supplier, 1, terms))
 	f.order(buyer, draftOf("pad1", 1))
 	before := f.rows()
-	for want, spoil := range map[string]func(*Draft){
-		"items[0].quantity": func(d *Draft) { d.Items[0].Quantity = -1 },
-		"items[0].price":    func(d *Draft) { d.Items[0].Price = new(int64(44_99)) },
-		"items[0].vin":      func(d *Draft) { d.Items[0].VIN = "VF1" },
-		"items[0].unit":     func(d *Draft) { d.Items[0].Unit = "LTR" },
-		"items[1].number":   func(d *Draft) { d.Items = append(d.Items, Item{Number: "X", Quantity: 1}) },
-		"Order PAD-1":       func(d *Draft) { d.Items[0].Number = "pad0" },
-		"does not fit":      func(d *Draft) { d.Items[0].Number, d.Items[0].VIN = "door1", clio },
-		"needs pickup":      func(d *Draft) { d.Items[0].Number = "door1" },
-		"spending limit":    func(d *Draft) { d.Items[0].Quantity = 3 }, // only because of the open order
-		"open claim":        func(d *Draft) { d.Warranty, d.Items[0].VIN = true, otherClio },
-		"items":             func(d *Draft) { d.Items = nil },
-		"method":            func(d *Draft) { d.Method = "drone" },
-		"address":           func(d *Draft) { d.Address = " " },
-		"warehouse":         func(d *Draft) { d.Warehouse = "Moon" },
-		"currency":          func(d *Draft) { d.Currency = "SEK" },
-		"total":             func(d *Draft) { d.Total = new(int64(45_00)) },
+	for _, test := range []struct {
+		want  i18n.Message
+		spoil func(*Draft)
+	}{
+		{i18n.Raw("items[0].quantity"), func(d *Draft) { d.Items[0].Quantity = -1 }},
+		{i18n.Raw("items[0].price"), func(d *Draft) { d.Items[0].Price = new(int64(44_99)) }},
+		{i18n.Raw("items[0].vin"), func(d *Draft) { d.Items[0].VIN = "VF1" }},
+		{i18n.Raw("items[0].unit"), func(d *Draft) { d.Items[0].Unit = "LTR" }},
+		{i18n.Raw("items[1].number"), func(d *Draft) { d.Items = append(d.Items, Item{Number: "X", Quantity: 1}) }},
+		{i18n.M("parts.error.superseded", "successor", "PAD-1"), func(d *Draft) { d.Items[0].Number = "pad0" }},
+		{i18n.M("parts.error.fit"), func(d *Draft) { d.Items[0].Number, d.Items[0].VIN = "door1", clio }},
+		{i18n.M("parts.error.oversized"), func(d *Draft) { d.Items[0].Number = "door1" }},
+		{i18n.M("billing.over_limit"), func(d *Draft) { d.Items[0].Quantity = 3 }}, // only because of the open order
+		{i18n.M("parts.warranty.help"), func(d *Draft) { d.Warranty, d.Items[0].VIN = true, otherClio }},
+		{i18n.Raw("items"), func(d *Draft) { d.Items = nil }},
+		{i18n.Raw("method"), func(d *Draft) { d.Method = "drone" }},
+		{i18n.Raw("address"), func(d *Draft) { d.Address = " " }},
+		{i18n.Raw("warehouse"), func(d *Draft) { d.Warehouse = "Moon" }},
+		{i18n.Raw("currency"), func(d *Draft) { d.Currency = "SEK" }},
+		{i18n.Raw("total"), func(d *Draft) { d.Total = new(int64(45_00)) }},
 	} {
 		d := draftOf("pad1", 1)
-		spoil(&d)
+		test.spoil(&d)
 		for _, d.Test = range []bool{true, false} {
-			f.refused(f.try(buyer, d), want)
+			f.refused(f.try(buyer, d), test.want)
 		}
 	}
 	d := draftOf("pad1", 2)
@@ -97,7 +101,8 @@ func TestRefusedAndTestOrdersChangeNothing(t *testing.T) {
 	} {
 		items, err := ParseStock([]byte("warehouse,number,quantity\nLocal,oil1,5\n" + row))
 		f.must(err)
-		f.refused(f.Book(f.ctx, supplier, "count", Booking{parts.Counted, items}), "Row 3, column "+want)
+		f.refused(f.Book(f.ctx, supplier, "count", Booking{parts.Counted, items}),
+			i18n.M("form.table.cell", "row", "3", "column", want))
 	}
 	f.equal(fmt.Sprint(before), f.rows())
 	f.equal("P-2", f.order(buyer, draftOf("pad1", 2)).Number())
@@ -107,23 +112,23 @@ func TestApproval(t *testing.T) {
 	f := newFixture(t)
 	f.receive("Local", "pad1", 9)
 	f.must(f.SetLimit(f.ctx, manager, authz.ClientCustomer, new(int64(53_00))))
-	f.refused(f.SetLimit(f.ctx, buyer, authz.ClientCustomer, nil), "permission")
+	f.refused(f.SetLimit(f.ctx, buyer, authz.ClientCustomer, nil), i18n.Raw("forbidden"))
 	o := f.order(buyer, draftOf("pad1", 2))
 	f.equal("awaiting_approval confirmed", o.State, f.order(buyer, draftOf("pad1", 1)).State)
 
 	junior, promoted := manager, buyer
 	junior.Limit, promoted.Role = &scalar.Amount{Hundredths: 60_00, Currency: "EUR"}, authz.ClientAdministrator
-	f.refused(f.apply(supplier, o, Ship, 2), "not possible")
-	f.refused(f.apply(supplier, o, Approve), "permission")
-	f.refused(f.apply(promoted, o, Approve), "permission")
-	f.refused(f.apply(rival, o, Approve), "does not exist")
-	f.refused(f.apply(junior, o, Approve), "approval limit")
+	f.refused(f.apply(supplier, o, Ship, 2), i18n.M("parts.error.state"))
+	f.refused(f.apply(supplier, o, Approve), i18n.Raw("forbidden"))
+	f.refused(f.apply(promoted, o, Approve), i18n.Raw("forbidden"))
+	f.refused(f.apply(rival, o, Approve), i18n.Raw("not_found"))
+	f.refused(f.apply(junior, o, Approve), i18n.M("authz.limit.exceeded"))
 	f.must(f.apply(manager, o, Approve))
 
 	d := draftOf("pad1", 1)
 	d.Warranty, d.Items[0].VIN = true, clio
 	o = f.order(buyer, d)
-	f.refused(f.apply(manager, o, Approve), "permission")
+	f.refused(f.apply(manager, o, Approve), i18n.Raw("forbidden"))
 	f.must(f.apply(supplier, o, Approve))
 	f.must(f.apply(supplier, o, Ship, 1))
 	f.must(f.apply(buyer, o, Deliver))
@@ -161,18 +166,18 @@ func TestCartTemplatesAndPriceChanges(t *testing.T) {
 	f.must(carts.SaveTemplate(f.ctx, buyer, "Brakes"))
 	f.publish("number,name,price\nPAD-1,Brake pads,60.00\n")
 	_, err := carts.Checkout(f.ctx, buyer, 1, pickup)
-	f.refused(err, "PAD-1 is now 60.00 EUR")
+	f.refused(err, i18n.M("parts.error.price", "number", "PAD-1", "price", "60.00 EUR"))
 	f.must(carts.AcceptPrices(f.ctx, buyer, 1, []int64{60_00, 60_00}))
 	_, err = carts.Checkout(f.ctx, buyer, 1, pickup)
-	f.refused(err, "another tab")
+	f.refused(err, i18n.Raw("desk_conflict"))
 	for range 2 {
 		o, err := carts.Checkout(f.ctx, buyer, 2, pickup)
 		f.must(err)
 		f.equal("P-1 240.00 EUR", o.Number(), o.Total())
 	}
 
-	f.refused(carts.Add(f.ctx, rival, "b", Addition{Template: 1}), "does not exist")
-	f.refused(carts.Add(f.ctx, rival, "b", Addition{Order: 1}), "does not exist")
+	f.refused(carts.Add(f.ctx, rival, "b", Addition{Template: 1}), i18n.Raw("not_found"))
+	f.refused(carts.Add(f.ctx, rival, "b", Addition{Order: 1}), i18n.Raw("not_found"))
 	f.must(carts.DeleteTemplate(f.ctx, rival, 1))
 	f.must(carts.Add(f.ctx, manager, "b", Addition{Template: 1, VINs: []string{clio}}))
 	f.must(carts.Add(f.ctx, manager, "c", Addition{Order: 1}))
@@ -203,22 +208,22 @@ func TestReturnsAndSpecialParts(t *testing.T) {
 		f.must(err)
 		return r.Due.In(cases.ZoneAt("America/New_York", 0)).Format(time.DateOnly)
 	}
-	f.refused(open(rival, o.ID, 1, defective), "does not exist")
+	f.refused(open(rival, o.ID, 1, defective), i18n.Raw("not_found"))
 	f.must(open(buyer, o.ID, 2, defective))
 	f.equal("2027-03-15", due(1))
-	f.refused(open(buyer, o.ID, 1, defective), "at most 0")
-	f.refused(advance(buyer, 1, Credited), "not possible")
-	f.refused(advance(buyer, 1, Withdrawn), "permission") // only the supplier may reply
+	f.refused(open(buyer, o.ID, 1, defective), i18n.M("parts.error.returnable", "quantity", "0"))
+	f.refused(advance(buyer, 1, Credited), i18n.M("parts.error.state"))
+	f.refused(advance(buyer, 1, Withdrawn), i18n.Raw("forbidden")) // only the supplier may reply
 	f.must(advance(supplier, 1, Refused))
 	f.must(errors.Join(open(buyer, o.ID, 1, defective), open(buyer, o.ID, 1, "not_needed")))
 	f.must(errors.Join(advance(supplier, 2, Accepted), advance(supplier, 2, Credited), advance(supplier, 3, Credited)))
-	f.refused(advance(supplier, 3, Credited), "not possible")
+	f.refused(advance(supplier, 3, Credited), i18n.M("parts.error.state"))
 	f.equal("9.60 EUR 1", f.account(1).Balance, f.count(`SELECT on_hand FROM stock_levels`))
 
 	f.must(open(buyer, 0, 1, ""))
 	f.equal("2027-04-04", due(4))
 	f.must(advance(supplier, 4, Customs))
-	f.refused(advance(buyer, 4, Withdrawn), "not possible")
+	f.refused(advance(buyer, 4, Withdrawn), i18n.M("parts.error.state"))
 	f.must(advance(supplier, 4, Available))
 }
 
@@ -252,7 +257,7 @@ func TestReturnsAndSalesLimitThePartsToFit(t *testing.T) {
 
 	f.Fit = func(*store.Tx, string, visits.DeliveredPart) (bool, error) { return true, nil }
 	assign(rival.Client)
-	f.refused(f.apply(supplier, o, Fit), "repair order")
+	f.refused(f.apply(supplier, o, Fit), i18n.M("parts.error.no_repair"))
 	assign(buyer.Client)
 	f.must(f.apply(supplier, o, Fit))
 	f.equal("0", toFitAfter(returnOne(), Refused))
@@ -266,7 +271,7 @@ func TestTheOfficialUBLOrder(t *testing.T) {
 	f.receive("Local", "SItemNo001", 100)
 	d, err := ParseUBL(data)
 	f.must(err)
-	f.refused(f.try(buyer, d), "currency")
+	f.refused(f.try(buyer, d), i18n.Raw("currency"))
 	d.Currency = "EUR"
 	o := f.order(buyer, d)
 	f.equal("6225.00 EUR oversized", o.Total(), o.Method)

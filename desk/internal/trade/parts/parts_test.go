@@ -12,6 +12,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 )
@@ -84,27 +86,32 @@ func TestSearch(t *testing.T) {
 func TestBadFilesChangeNothing(t *testing.T) {
 	s := newService(t)
 	const start = "number,name,price,fits,superseded_by\n7711,Changed,1.00,,\n"
-	for file, want := range map[string]string{
-		"":                             "no header",
-		"number,name,price\n":          "between 1 and",
-		"number,name\nA,B\n":           `"price" is missing`,
-		"number,name,prize\nA,B,1\n":   `"prize" is unknown`,
-		start + "A,B\n":                "Row 3",
-		start + "--,B,1,,\n":           "Row 3, column number",
-		start + "7.7E+11,B,1,,\n":      "Row 3, column number",
-		start + "77-11,B,1,,\n":        "already in row 2",
-		start + "A,,1,,\n":             "Row 3, column name",
-		start + "A,B,,,\n":             "Row 3, column price",
-		start + "A,B,-1,,\n":           "Row 3, column price",
-		start + "A,B,1.250,,\n":        "Row 3, column price",
-		start + "A,B,1 USD,,\n":        "Row 3, column price",
-		start + "A,B,1,C:2020-2019,\n": "Row 3, column fits",
-		start + "A,B,1,,Z\n":           "Row 3, column superseded_by",
-		start + "41060A,B,1,,41060\n":  "Row 3, column superseded_by",
+	for file, want := range map[string]i18n.Message{
+		"number,name,price\n":          i18n.M("form.table.rows"),
+		start + "A,B\n":                i18n.M("form.table.row", "row", "3"),
+		start + "--,B,1,,\n":           inRow3("number"),
+		start + "7.7E+11,B,1,,\n":      inRow3("number"),
+		start + "77-11,B,1,,\n":        i18n.M("parts.error.duplicate", "row", "2"),
+		start + "A,,1,,\n":             inRow3("name"),
+		start + "A,B,,,\n":             inRow3("price"),
+		start + "A,B,-1,,\n":           inRow3("price"),
+		start + "A,B,1.250,,\n":        inRow3("price"),
+		start + "A,B,1 USD,,\n":        inRow3("price"),
+		start + "A,B,1,C:2020-2019,\n": inRow3("fits"),
+		start + "A,B,1,,Z\n":           inRow3("superseded_by"),
+		start + "41060A,B,1,,41060\n":  inRow3("superseded_by"),
 	} {
 		_, err := s.Import(t.Context(), administrator, Update, []byte(file))
-		if err == nil || fault.Code(err) != "field" || !strings.Contains(err.Error(), want) {
+		if fault.Code(err) != "field" || !form.Reports(err, want) {
 			t.Errorf("%q: got %v, want %q", file, err, want)
+		}
+	}
+	for file, reason := range map[string]string{
+		"": "no header", "number,name\nA,B\n": `"price" is missing`, "number,name,prize\nA,B,1\n": `"prize" is unknown`,
+	} {
+		_, err := s.Import(t.Context(), administrator, Update, []byte(file))
+		if !form.Reports(err, i18n.M("form.table.unreadable")) || !strings.Contains(err.Error(), reason) {
+			t.Errorf("%q: got %v, want %q", file, err, reason)
 		}
 	}
 	// The next version must not adopt the rows that a failed import staged.
@@ -184,3 +191,6 @@ func FuzzParseCatalogue(f *testing.F) {
 		}
 	})
 }
+
+// inRow3 returns the error of a cell in the third row.
+func inRow3(column string) i18n.Message { return i18n.M("form.table.cell", "row", 3, "column", column) }
