@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/node/internal/quorum"
 	"github.com/milepost-log/milepost/record"
@@ -21,13 +22,13 @@ import (
 // the log anyway, the affected node stops rather than diverging.
 func (n *Node) AllFollow(r *record.Record) error {
 	switch r.Type {
-	case "node.added/1", "node.changed/1", "node.removed/1", "key.added/1":
+	case rectype.NodeAdded, rectype.NodeChanged, rectype.NodeRemoved, rectype.KeyAdded:
 		var err error
 		n.state.WithAuthority(func(a *verify.Authority) {
 			err = cmp.Or(quorum.Check(r, a.Governance), limits.CheckRecord(r, a))
 		})
 		return err
-	case "rules.published/1":
+	case rectype.RulesPublished:
 		for _, t := range r.Body.Get("types").Strings() {
 			if !n.state.KnowsType(t) {
 				return newerNeeded("this version does not support " + t)
@@ -38,7 +39,7 @@ func (n *Node) AllFollow(r *record.Record) error {
 				}
 			}
 		}
-	case "feature.raised/1":
+	case rectype.FeatureRaised:
 		return n.requireFeatureLevel(r.Body.Get("level").Int)
 	}
 	return nil

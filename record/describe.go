@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -55,11 +56,10 @@ func (t *Type) describeInEnglish() {
 	}
 	t.Details = func(body jcs.Value) []string { return t.Describe(body, "").Details }
 	t.Say = func(body jcs.Value) (what, mileage string) {
-		read := describer{Language: locale.English, body: body}
-		if t.Name != reading.Type {
-			read = read.within(body.Get("reading")) // an external document may quote a reading
+		if reading := recbody.ReadingIn(t.Name, body); reading.HasValue {
+			mileage = locale.Distance{Value: reading.Value, Unit: reading.Unit}.Format(locale.English)
 		}
-		return t.Describe(body, "").Title, read.mileage()
+		return t.Describe(body, "").Title, mileage
 	}
 }
 

@@ -1,11 +1,12 @@
 package record
 
 import (
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // MaxOdometer is the largest accepted odometer value.
-const MaxOdometer = 1_999_999
+const MaxOdometer = scalar.MaxOdometer
 
 // Field kinds that several record types share.
 var (

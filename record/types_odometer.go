@@ -2,7 +2,8 @@ package record
 
 import (
 	"slices"
-	"strconv"
+
+	"github.com/milepost-log/milepost/internal/locale"
 )
 
 // Odometer readings, replacements, rollovers and disclosures.
@@ -72,13 +73,7 @@ func checkBeforeAfter(r *Record) error {
 }
 
 // Thousands formats a number with thousands separators.
-func Thousands(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
+func Thousands(n int64) string { return locale.Number(n).Format(locale.English) }
 
 // checkReading requires a value if the odometer was readable. The author must explicitly confirm a value that looks
 // like a default.

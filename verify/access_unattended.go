@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
@@ -38,7 +39,7 @@ func FindUnattended(results []Result, members map[string]*Member) (found []Unatt
 			continue
 		case answers.OtherOwner(r):
 			kind = "sale"
-		case r.Type != "access.granted/1":
+		case r.Type != rectype.AccessGranted:
 			continue
 		case r.Body.Get("grantee").Has("member"):
 			kind = "grant"

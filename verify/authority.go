@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -201,14 +202,14 @@ type Place struct {
 // Check verifies that a record is authorised at the given log position, using sigOK to verify Ed25519 signatures. It
 // changes nothing.
 func (a *Authority) Check(r *record.Record, at Place, sigOK SigCheck) error {
-	if a.heir != "" && r.Type == "log.genesis/1" {
+	if a.heir != "" && r.Type == rectype.LogGenesis {
 		return a.checkGenesis(r, at, sigOK)
 	}
 	if r.Origin != a.Origin {
 		return fault.New("origin", "origin", "the record belongs to another log: "+r.Origin)
 	}
 	if a.Governance == nil {
-		if r.Type != "log.genesis/1" {
+		if r.Type != rectype.LogGenesis {
 			return fault.New("no_genesis", "", "the first record of a log must be its genesis, not "+r.Type)
 		}
 		return a.checkGenesis(r, at, sigOK)
@@ -271,7 +272,7 @@ func (a *Authority) checkOrdinary(r *record.Record, at Place, sigOK SigCheck) er
 	if !m.on(time.UnixMilli(at.Time)) {
 		return fault.New("membership_over", "author", fmt.Sprintf("%s is a member from %s to %s", m.Name, m.ValidFrom, orOpen(m.ValidTo)))
 	}
-	if y := r.Body.Get("model_year"); r.Type == "vehicle.created/1" && y.Int > int64(time.UnixMilli(at.Time).UTC().Year()+2) {
+	if y := r.Body.Get("model_year"); r.Type == rectype.VehicleCreated && y.Int > int64(time.UnixMilli(at.Time).UTC().Year()+2) {
 		return fault.New("field", "body.model_year", fmt.Sprintf("the year %d is more than two years in the future", y.Int))
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -27,7 +28,7 @@ func AuthorityHistories(shown []*record.Record) []string {
 
 // carriedIn returns the record embedded in r, or nil.
 func carriedIn(r *record.Record) *record.Record {
-	if r.Type != "record.reattributed/1" {
+	if r.Type != rectype.RecordReattributed {
 		return nil
 	}
 	note, err := r.Carried()

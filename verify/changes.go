@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -47,16 +48,16 @@ func (a *Authority) checkChange(r *record.Record) error {
 	b, g := r.Body, a.Governance
 	id := b.Get("id").Str
 	switch r.Type {
-	case "node.added/1":
+	case rectype.NodeAdded:
 		if g.Nodes[id] != nil || g.Gone(id) {
 			return fault.New("node_exists", "body.id", "a node of this id was added before, and ids are never used again")
 		}
-	case "node.changed/1", "node.removed/1":
+	case rectype.NodeChanged, rectype.NodeRemoved:
 		n := g.Nodes[id]
 		if n == nil {
 			return fault.New("node_unknown", "body.id", "there is no node "+id)
 		}
-		if r.Type == "node.removed/1" {
+		if r.Type == rectype.NodeRemoved {
 			if len(g.Nodes) == 1 {
 				return fault.New("node_last", "body.id", "the last node of a log cannot be removed")
 			}
@@ -71,9 +72,9 @@ func (a *Authority) checkChange(r *record.Record) error {
 		case same("tls_key", n.TLS.VKey) && same("address", n.Address) && same("member", n.Member):
 			return fault.New("field", "body", "the record changes nothing")
 		}
-	case "rules.published/1":
+	case rectype.RulesPublished:
 		return g.checkRules(b, "body")
-	case "feature.raised/1":
+	case rectype.FeatureRaised:
 		if got, want := b.Get("level").Int, g.Level+1; got != want {
 			return fault.New("feature_level", "body.level", fmt.Sprintf("the next feature level is %d, not %d", want, got))
 		}
@@ -102,13 +103,13 @@ func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 	b := r.Body
 	id := b.Get("id").Str
 	switch r.Type {
-	case "log.genesis/1":
+	case rectype.LogGenesis:
 		a.openLog(r, at, keys)
-	case "governors.changed/1":
+	case rectype.GovernorsChanged:
 		a.changeGovernors(r, at, keys)
-	case "node.added/1":
+	case rectype.NodeAdded:
 		a.addNode(b, keys)
-	case "node.changed/1":
+	case rectype.NodeChanged:
 		n := *a.Governance.Nodes[id]
 		n.Member, n.Address = b.Get("member").Str, b.Get("address").Str
 		for _, k := range keys {
@@ -116,18 +117,18 @@ func (a *Authority) applyChange(r *record.Record, at Place, keys []registered) {
 			*n.key(k.key.Use) = *k.key
 		}
 		a.Governance.Nodes[id] = &n
-	case "node.removed/1":
+	case rectype.NodeRemoved:
 		n := a.Governance.Nodes[id]
 		for _, use := range nodeUses {
 			a.retire(a.keyName(id, use), *n.key(use), r, at, b.Get("reason").Str)
 		}
 		delete(a.Governance.Nodes, id)
 		a.Governance.Removed = append(a.Governance.Removed, Gone{n, at.Index})
-	case "rules.published/1":
+	case rectype.RulesPublished:
 		a.Governance.Rules = rulesOf(b)
-	case "feature.raised/1":
+	case rectype.FeatureRaised:
 		a.Governance.Level = b.Get("level").Int
-	case "log.closed/1":
+	case rectype.LogClosed:
 		a.Governance.Closed = b.Get("successor").Str
 	}
 	g := a.Governance

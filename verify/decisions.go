@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -25,26 +26,26 @@ const maxDecisionLead = 24 * time.Hour
 func mattersOf(typ string, body jcs.Value) (matters []string) {
 	role := func(name string) string { return "role/" + name + "/" + body.Get("actor").Str }
 	switch typ {
-	case "member.suspended/1", "member.reinstated/1":
+	case rectype.MemberSuspended, rectype.MemberReinstated:
 		return []string{"suspension"}
-	case "member.changed/1":
+	case rectype.MemberChanged:
 		for _, f := range body.Obj {
 			if f.Name != "name" && f.Name != "prev" {
 				matters = append(matters, "field/"+f.Name)
 			}
 		}
-	case "role.granted/1", "role.revoked/1":
+	case rectype.RoleGranted, rectype.RoleRevoked:
 		return []string{role(body.Get("role").Str)}
-	case "key.revoked/1":
+	case rectype.KeyRevoked:
 		return []string{"key/" + body.Get("key_id").Str}
-	case "key.added/1":
+	case rectype.KeyAdded:
 		if k, err := keyOf(body.Get("key").Str, body.Get("use").Str, Place{}); err == nil {
 			matters = append(matters, "key/"+k.ID)
 		}
 		if body.Get("use").Str == UseAdmin {
 			matters = append(matters, role(record.RoleAdministrator))
 		}
-	case "node.added/1", "node.changed/1", "node.removed/1":
+	case rectype.NodeAdded, rectype.NodeChanged, rectype.NodeRemoved:
 		return []string{"node/" + body.Get("id").Str}
 	}
 	return matters

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -14,7 +15,7 @@ import (
 // displacedBy returns the registrations that r displaces by adding the given key.
 func (a *Authority) displacedBy(r *record.Record, added *Key) (keys []*Key) {
 	m := a.Members[r.Body.Get("name").Str]
-	if m == nil || r.Type != "key.added/1" || !r.Unchained() {
+	if m == nil || r.Type != rectype.KeyAdded || !r.Unchained() {
 		return nil
 	}
 	for _, k := range m.Keys {

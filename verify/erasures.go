@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"maps"
 	"slices"
+
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Erasure describes an erased document and the nodes' confirmations of its deletion.
@@ -45,10 +47,10 @@ func (r *Report) Erasures() (all []Erasure) {
 		b := e.Record.Body
 		of, digest, node := b.Get("record").Str, b.Get("digest").Str, b.Get("node").Str
 		switch {
-		case e.Record.Type == "personal.erased/1":
+		case e.Record.Type == rectype.PersonalErased:
 			about := shown[of].Record
 			switch {
-			case !slices.Contains(r.Governance.Rules.Types, "document.erased/1"):
+			case !slices.Contains(r.Governance.Rules.Types, rectype.DocumentErased):
 				// Under these rules the nodes store no personal values, so they have nothing to delete.
 			case about == nil:
 				personal[of] = e
@@ -61,7 +63,7 @@ func (r *Report) Erasures() (all []Erasure) {
 					}
 				}
 			}
-		case e.Record.Type != "document.erased/1":
+		case e.Record.Type != rectype.DocumentErased:
 		case node == "":
 			add(digest, e)
 		default:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -97,7 +98,7 @@ func (a *Authority) admin(r *record.Record) *Member {
 
 // checkGoverned validates a record signed by the governors or by an admin key.
 func (a *Authority) checkGoverned(r *record.Record, at Place, sigOK SigCheck) error {
-	if r.Type == "log.genesis/1" {
+	if r.Type == rectype.LogGenesis {
 		return fault.New("genesis_place", "", "the log already has a genesis")
 	}
 	m := a.Members[r.Body.Get("name").Str]

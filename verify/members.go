@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -150,7 +151,7 @@ func (a *Authority) runsNode(member string) bool {
 // same change.
 func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own bool) error {
 	b := r.Body
-	if r.Type == "member.admitted/1" {
+	if r.Type == rectype.MemberAdmitted {
 		if m != nil {
 			return fault.New("member_exists", "body.name", m.Name+" was admitted before, and names are never used again")
 		}
@@ -160,27 +161,27 @@ func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own
 		return fault.New("member_unknown", "body.name", b.Get("name").Str+" is not a member")
 	}
 	switch actor, role := b.Get("actor").Str, b.Get("role").Str; r.Type {
-	case "key.added/1":
+	case rectype.KeyAdded:
 		return a.checkRegistration(r, at)
-	case "key.revoked/1":
+	case rectype.KeyRevoked:
 		return checkRevocation(m, r, at, own)
-	case "member.changed/1":
+	case rectype.MemberChanged:
 		if from, to := orElse(b.Get("valid_from").Str, m.ValidFrom), orElse(b.Get("valid_to").Str, m.ValidTo); to != "" && to < from {
 			return fault.New("field", "body", fmt.Sprintf("the membership would end on %s, before it begins on %s", to, from))
 		}
-	case "member.suspended/1":
+	case rectype.MemberSuspended:
 		if m.Suspended != nil && (!r.Unchained() || m.Suspended.Reason == b.Get("reason").Str) {
 			return fault.New("member_state", "body.name", m.Name+" is suspended already")
 		}
-	case "member.reinstated/1":
+	case rectype.MemberReinstated:
 		if m.Suspended == nil {
 			return fault.New("member_state", "body.name", m.Name+" is not suspended")
 		}
-	case "role.granted/1":
+	case rectype.RoleGranted:
 		if m.HasRole(actor, role) && !r.Unchained() {
 			return fault.New("role_state", "body.role", fmt.Sprintf("%s of %s is %s already", actor, m.Name, role))
 		}
-	case "role.revoked/1":
+	case rectype.RoleRevoked:
 		if !m.HasRole(actor, role) && !r.Unchained() {
 			return fault.New("role_state", "body.role", fmt.Sprintf("%s of %s is not %s", actor, m.Name, role))
 		}
@@ -216,22 +217,22 @@ func (a *Authority) applyMember(r *record.Record, at Place, keys []registered) {
 		}
 	}
 	switch r.Type {
-	case "member.admitted/1", "member.changed/1":
+	case rectype.MemberAdmitted, rectype.MemberChanged:
 		m.describe(r)
-	case "key.revoked/1":
+	case rectype.KeyRevoked:
 		revoke(m, r, at)
-	case "member.suspended/1":
+	case rectype.MemberSuspended:
 		suspension := Suspension{Index: at.Index, Time: at.Time}
 		if m.Suspended != nil {
 			suspension = *m.Suspended // only the reason changes
 		}
 		suspension.Reason = b.Get("reason").Str
 		m.Suspended = &suspension
-	case "member.reinstated/1":
+	case rectype.MemberReinstated:
 		m.Suspended = nil
-	case "role.granted/1":
+	case rectype.RoleGranted:
 		m.grant(b.Get("actor").Str, b.Get("role").Str)
-	case "role.revoked/1":
+	case rectype.RoleRevoked:
 		m.takeRole(b.Get("actor").Str, b.Get("role").Str)
 	}
 	m.Last, m.Decided = Hex(r.Hash), a.withDecision(m.Decided, r)

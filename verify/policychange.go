@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -88,7 +89,7 @@ func (a *Authority) nodeKeys(r *record.Record, keys []registered) (counting, for
 	for _, nodeID := range slices.Sorted(maps.Keys(a.Governance.Nodes)) {
 		n := a.Governance.Nodes[nodeID]
 		for _, use := range nodeUses {
-			if r.Type == "log.genesis/1" || n.ID == id && (r.Type == "node.removed/1" || replaced[use]) {
+			if r.Type == rectype.LogGenesis || n.ID == id && (r.Type == rectype.NodeRemoved || replaced[use]) {
 				former = append(former, n.key(use))
 			} else {
 				counting = append(counting, n.key(use))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -17,18 +18,18 @@ func (a *Authority) CheckReference(r *record.Record, ref record.Reference, other
 		return noReference(r, ref)
 	}
 	switch r.Type {
-	case "access.granted/1":
+	case rectype.AccessGranted:
 		// The member that makes the grant must show that the vehicle was present. It does so by citing an odometer
 		// reading that it took on the same day.
 		day := func(r *record.Record) string { return r.EventTime.Format(time.DateOnly) }
 		if r.Body.Get("basis").Str == "presence" && (other.Author != r.Author || day(other) != day(r)) {
 			return fault.New("presence", ref.At, "the basis \"presence\" requires a reading by the same member on the same day")
 		}
-	case "access.revoked/1":
+	case rectype.AccessRevoked:
 		if m := a.Members[r.Author]; other.Author != r.Author && !(m != nil && contains(m.Kinds, "MFR")) {
 			return fault.New("not_allowed", ref.At, fmt.Sprintf("the grant is by %s; only that member and manufacturers can revoke it", other.Author))
 		}
-	case "documents.shared/1":
+	case rectype.DocumentsShared:
 		if ref.At == "body.with.readers_of" && other.Author != r.Author {
 			return fault.New("not_allowed", ref.At, "the record is by "+other.Author+": only its author can share its documents")
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -39,24 +40,24 @@ func (a *Authority) keysIn(r *record.Record, at Place) (keys []registered, err e
 		add(own, n.Get("tls_key").Str, UseTLS)
 	}
 	switch r.Type {
-	case "log.genesis/1":
+	case rectype.LogGenesis:
 		for _, n := range b.Get("nodes").List {
 			node(n)
 		}
-	case "node.added/1":
+	case rectype.NodeAdded:
 		node(b)
-	case "node.changed/1":
+	case rectype.NodeChanged:
 		node(b)
 		if old := a.Governance.Nodes[b.Get("id").Str]; old != nil {
 			keys = slices.DeleteFunc(keys, func(k registered) bool { return old.key(k.key.Use).VKey == k.key.VKey })
 		}
-	case "governors.changed/1":
+	case rectype.GovernorsChanged:
 		for _, g := range b.Get("governors").List {
 			if a.governor(g.Get("name").Str, g.Get("key").Str) == nil {
 				add(g.Get("name").Str, g.Get("key").Str, UseGovernor)
 			}
 		}
-	case "member.admitted/1":
+	case rectype.MemberAdmitted:
 		for _, k := range b.Get("admin_keys").List {
 			add(member, k.Get("key").Str, UseAdmin).Actor = k.Get("actor").Str
 		}
@@ -66,7 +67,7 @@ func (a *Authority) keysIn(r *record.Record, at Place) (keys []registered, err e
 		for _, k := range b.Get("tls_keys").Strings() {
 			add(member, k, UseTLS)
 		}
-	case "key.added/1":
+	case rectype.KeyAdded:
 		k := add(member, b.Get("key").Str, b.Get("use").Str)
 		k.Actor = b.Get("actor").Str
 		if d := b.Get("device"); d.Kind != 0 {

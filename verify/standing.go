@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -51,7 +52,7 @@ func (a *Authority) standing(r *record.Record, at Place) Standing {
 func (a *Authority) Standings(results []Result) map[string]Standing {
 	standings := map[string]Standing{}
 	for _, e := range results {
-		if e.Record == nil || e.Record.Type != "odometer.reading/1" {
+		if e.Record == nil || e.Record.Type != rectype.OdometerReading {
 			continue
 		}
 		if s := a.standing(e.Record, Place{e.Index, e.Time}); s != "" {

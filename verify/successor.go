@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -48,7 +49,7 @@ func (g *Governance) Begins() uint64 {
 // PredecessorOf returns the predecessor named in a genesis, or nil.
 func PredecessorOf(r *record.Record) *Predecessor {
 	p := r.Body.Get("predecessor")
-	if r.Type != "log.genesis/1" || p.Kind == 0 {
+	if r.Type != rectype.LogGenesis || p.Kind == 0 {
 		return nil
 	}
 	return &Predecessor{Origin: p.Get("origin").Str, Size: uint64(p.Get("size").Int), Root: p.Get("root").Str}
@@ -68,7 +69,7 @@ func (p *Predecessor) CheckRoot(root [32]byte) error {
 // Authority.Check validates its position.
 func CheckGenesis(r *record.Record, sigOK SigCheck) error {
 	founding := r.Body.Get("founding")
-	if r.Type != "log.genesis/1" || !record.FitsOrigin(r.Origin, founding) {
+	if r.Type != rectype.LogGenesis || !record.FitsOrigin(r.Origin, founding) {
 		return fault.New("genesis_origin", "body.founding", "the record is not a genesis that hashes to "+r.Origin)
 	}
 	founders, err := governorsOf(founding, Place{})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -53,14 +54,14 @@ func (v *Vehicle) allBy(m *Member) bool { return m != nil && len(v.writers) == 1
 // atVehicle reports whether a record shows that its author read or worked on the vehicle in person.
 func atVehicle(r *record.Record) bool {
 	switch r.Type {
-	case "odometer.reading/1": // "document" covers readings imported from a workshop's own books
+	case rectype.OdometerReading: // "document" covers readings imported from a workshop's own books
 		return contains([]string{"visual", "photo", "obd", "document"}, r.Body.Get("source").Str)
-	case "diagnostic.scan/1":
+	case rectype.DiagnosticScan:
 		return r.Body.Get("source").Str == "workshop"
-	case "software.updated/1":
+	case rectype.SoftwareUpdated:
 		return r.Body.Get("method").Str == "shop"
-	case "odometer.replaced/1", "odometer.rollover/1", "service.visit/1", "part.fitted/1", "inspection.result/1",
-		"recall.remedied/1", "warranty.job_report/1":
+	case rectype.OdometerReplaced, rectype.OdometerRollover, rectype.ServiceVisit, rectype.PartFitted, rectype.InspectionResult,
+		rectype.RecallRemedied, rectype.WarrantyJobReport:
 		return true
 	}
 	return false

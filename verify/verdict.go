@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -120,7 +121,7 @@ func (c *check) consistent() {
 			ids[id] = i
 		}
 		vehicle := s.rec.Subject("vehicle")
-		if s.rec.Type == "vehicle.created/1" {
+		if s.rec.Type == rectype.VehicleCreated {
 			if first, ok := created[vehicle]; ok && s.err == nil {
 				s.err = fault.New("created_twice", "type", fmt.Sprintf("%s was created at log index %d", vehicle, first))
 			}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -168,7 +169,7 @@ func carName(r *verify.Report, lang locale.Language) string {
 	}
 	args := locale.Args{"vin": locale.Verbatim(vin)}
 	for i := range r.Results {
-		if c := r.Results[i].Record; c != nil && c.Type == "vehicle.created/1" && c.Vehicle() == r.Subject {
+		if c := r.Results[i].Record; c != nil && c.Type == rectype.VehicleCreated && c.Vehicle() == r.Subject {
 			args["model"] = locale.Verbatim(c.Body.Get("make").Str + " " + c.Body.Get("model").Str)
 			return lang.Text("check.car", args)
 		}

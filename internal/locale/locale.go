@@ -17,11 +17,17 @@ var Languages = []Language{English, "fr", "de", "it"}
 // Parse returns the language of a tag such as "de" or "de-CH". It returns English and false for an unsupported tag.
 func Parse(tag string) (Language, bool) {
 	code, _, _ := strings.Cut(strings.ToLower(tag), "-")
-	if slices.Contains(Languages, Language(code)) {
+	if Language(code).Supported() {
 		return Language(code), true
 	}
 	return English, false
 }
+
+// Supported reports whether the language is one of Languages.
+func (l Language) Supported() bool { return slices.Contains(Languages, l) }
+
+// Name returns the native name of the language, such as "Deutsch".
+func (l Language) Name() string { return l.T("page.language_name") }
 
 // Value is a message argument.
 type Value interface {

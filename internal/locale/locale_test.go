@@ -46,3 +46,20 @@ func FuzzDistanceFormat(f *testing.F) {
 		}
 	})
 }
+
+func TestNumeral(t *testing.T) {
+	for _, test := range []struct {
+		language     Language
+		number, want string
+	}{
+		{English, "-1234567.50", "-1,234,567.50"},
+		{English, "-123.4567", "-123.4567"},
+		{"de", "1234.50", "1.234,50"},
+		{"fr", "1234.5", "1\u202f234,5"},
+		{"it", "1000", "1.000"},
+	} {
+		if got := test.language.Numeral(test.number); got != test.want {
+			t.Errorf("%s in %s: got %q, want %q", test.number, test.language, got, test.want)
+		}
+	}
+}

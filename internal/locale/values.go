@@ -18,21 +18,28 @@ type Number int64
 var thousandsSeparators = map[Language]string{English: ",", "fr": "\u202f", "de": ".", "it": "."}
 
 // Format implements Value.
-func (n Number) Format(l Language) string {
-	s := strconv.FormatInt(int64(n), 10)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + thousandsSeparators[l] + s[i:]
+func (n Number) Format(l Language) string { return l.Numeral(strconv.FormatInt(int64(n), 10)) }
+
+// Numeral writes a number of the form -1234.50 with the language's thousands separator and decimal separator.
+func (l Language) Numeral(number string) string {
+	whole, _, _ := strings.Cut(number, ".")
+	number = l.decimalSeparator(number)
+	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
+		number = number[:i] + thousandsSeparators[l] + number[i:]
 	}
-	return s
+	return number
 }
 
-// Decimal formats the fraction n/parts without trailing zeros: 150 hundredths become 1.5.
+// Decimal formats the fraction n/parts without trailing zeros or thousands separators: 150 hundredths become 1.5.
 func (l Language) Decimal(n, parts int64) string {
-	text := strconv.FormatFloat(float64(n)/float64(parts), 'f', -1, 64)
+	return l.decimalSeparator(strconv.FormatFloat(float64(n)/float64(parts), 'f', -1, 64))
+}
+
+func (l Language) decimalSeparator(number string) string {
 	if l == English {
-		return text
+		return number
 	}
-	return strings.Replace(text, ".", ",", 1)
+	return strings.Replace(number, ".", ",", 1)
 }
 
 // Distance is a whole number of kilometres (unit KMT) or miles (unit SMI).
@@ -82,6 +89,11 @@ func (m Month) Format(l Language) string {
 // Format implements Value.
 func (m ShortMonth) Format(l Language) string {
 	return l.calendar("date.month", "date.short_months", time.Time(m))
+}
+
+// Weekday returns the name of the day on which t falls in its own time zone.
+func (l Language) Weekday(t time.Time) string {
+	return strings.Fields(l.T("date.weekdays"))[t.Weekday()]
 }
 
 // Day formats a date of the form 2026-05-03 like a Date. Other text is returned unchanged.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/internal/limits"
@@ -19,7 +20,7 @@ func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, er
 		return refusal, err
 	}
 	switch {
-	case r.Type == "rules.published/1":
+	case r.Type == rectype.RulesPublished:
 		return limits.CheckSafeguards(limits.RulesOf(r.Body)), nil
 	case r.Type == fsm.DocumentErased && !r.Body.Has("node"):
 		return srv.checkErasureOrder(view, r)

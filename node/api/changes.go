@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
@@ -111,7 +112,7 @@ func (f *feed) scan(limit int) error {
 
 // addRecord adds the changes that one record causes for the reader.
 func (f *feed) addRecord(index uint64, rec *record.Record) error {
-	if rec.Type == fsm.AccessRead || rec.Type == accessUsed {
+	if rec.Type == fsm.AccessRead || rec.Type == rectype.AccessUsed {
 		// Reads are not reported as changes. Otherwise a client that reads the history after each change would loop
 		// forever.
 		return nil
@@ -160,7 +161,7 @@ func (f *feed) readingOf(vehicle string) (*reading, error) {
 // record to which the document belongs. The list of documents comes from the stored state rather than from rec,
 // because a personal.erased record erases nothing while a hold is in force.
 func (f *feed) addErasures(rd *reading, change client.Change, rec *record.Record) error {
-	if rec.Type != fsm.DocumentErased && rec.Type != "personal.erased/1" {
+	if rec.Type != fsm.DocumentErased && rec.Type != rectype.PersonalErased {
 		return nil
 	}
 	change.Kind, change.Record = client.ChangeErased, rec.Body.Get("record").Str
@@ -184,9 +185,9 @@ func (rd *reading) rightsChangedBy(rec *record.Record) bool {
 	hash := verify.Hex(rec.Hash)
 	grant := hash
 	switch rec.Type {
-	case "access.revoked/1":
+	case rectype.AccessRevoked:
 		grant = rec.Body.Get("grant").Str
-	case "documents.shared/1":
+	case rectype.DocumentsShared:
 		if grant = rec.Body.Get("with").Get("grant").Str; grant == "" { // shared with all readers of a record
 			return rd.mayOpen(verify.ClassVehicle) || len(rd.cases()) > 0
 		}

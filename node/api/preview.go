@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
@@ -151,7 +152,7 @@ func (k *preview) checkAgainstHistory(r *record.Record, v *car) (refused, err er
 	if refused != nil || err != nil {
 		return refused, err
 	}
-	if r.Type == "vehicle.created/1" && v.created {
+	if r.Type == rectype.VehicleCreated && v.created {
 		return fault.New("created_twice", "type", r.Vehicle()+" already has a vehicle.created record"), nil
 	}
 	for _, ref := range r.References() {

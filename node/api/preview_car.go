@@ -3,6 +3,7 @@ package api
 import (
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -37,7 +38,7 @@ func (k *preview) car(vehicle string) (*car, error) {
 	v := new(car)
 	on, _, err := k.srv.vehicleAt(k.view, vehicle, func(e verify.Entry, r *record.Record) {
 		v.entries = append(v.entries, judge.Entry{Index: e.Index, Time: e.Time, Hash: verify.Hex(e.Hash), Record: r})
-		v.created = v.created || r.Type == "vehicle.created/1"
+		v.created = v.created || r.Type == rectype.VehicleCreated
 	})
 	if err != nil {
 		return nil, err
@@ -115,7 +116,7 @@ func (k *preview) add(r *record.Record, v *car) {
 		index = max(index, v.entries[n-1].Index+1)
 	}
 	v.entries = append(v.entries, judge.Entry{Index: index, Time: k.srv.Now().UnixMilli(), Hash: verify.Hex(r.Hash), Record: r})
-	v.created = v.created || r.Type == "vehicle.created/1"
+	v.created = v.created || r.Type == rectype.VehicleCreated
 }
 
 // mileageWarnings returns the warnings that the record would add to the mileage assessment.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/record"
@@ -16,8 +17,9 @@ import (
 // usually means that the record was entered twice. That matters because, for example, a part return would then be
 // credited twice.
 var referenceFields = map[string]string{
-	"service.visit/1": "order_no", "warranty.claim/1": "order_no", "part.return/1": "order_case", "part.order/1": "part_no",
-	"inspection.result/1": "test_no",
+	rectype.ServiceVisit: "order_no", rectype.WarrantyClaim: "order_no",
+	rectype.PartReturn: "order_case", rectype.PartOrder: "part_no",
+	rectype.InspectionResult: "test_no",
 }
 
 // duplicateWarning warns if the author appears to have entered the record already.

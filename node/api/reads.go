@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
@@ -208,7 +209,7 @@ func (l *readLogger) sign(r pendingRead) ([]byte, error) {
 func readsSince(view *log.View) (since int64, err error) {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) error {
 		rules := r.Body
-		if r.Type == "log.genesis/1" {
+		if r.Type == rectype.LogGenesis {
 			rules = rules.Get("rules")
 		}
 		switch {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
@@ -15,8 +16,6 @@ import (
 )
 
 const (
-	nodeRemoved = "node.removed/1"
-
 	// drainWait is how long a departing node waits for its documents to be transferred before it reports its
 	// progress.
 	drainWait = 3 * time.Second
@@ -89,7 +88,7 @@ func (srv *Server) postDrain(w http.ResponseWriter, r *http.Request, c Caller) e
 	if err != nil {
 		return err
 	}
-	if removal.Type != nodeRemoved || removal.Body.Get("id").Str != srv.ID {
+	if removal.Type != rectype.NodeRemoved || removal.Body.Get("id").Str != srv.ID {
 		return fault.New("request_form", "", "expected the record that removes node "+srv.ID)
 	}
 	if err = srv.authorised(removal); err == nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -150,5 +151,5 @@ func (d *screening) checkQuota(r *record.Record) (refused, err error) {
 }
 
 func isTelematics(r *record.Record) bool {
-	return r.Type == "odometer.reading/1" && r.Body.Get("source").Str == "telematics"
+	return r.Type == rectype.OdometerReading && r.Body.Get("source").Str == "telematics"
 }

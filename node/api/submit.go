@@ -12,6 +12,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -263,7 +264,7 @@ func (srv *Server) Submit(ctx context.Context, who string, notes [][]byte) (*cli
 	var good []*record.Record
 	var slots []int
 	for i, r := range recs {
-		if errs[i] == nil && answered[i] == nil && r.Type == nodeRemoved {
+		if errs[i] == nil && answered[i] == nil && r.Type == rectype.NodeRemoved {
 			if errs[i], err = srv.prepareRemoval(ctx, r); err != nil {
 				return nil, err
 			}

@@ -12,13 +12,12 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
 )
-
-const accessUsed = "access.used/1"
 
 // usage writes access.used records on behalf of the member that runs this node.
 type usage struct {
@@ -172,7 +171,7 @@ func (u *usage) note(one use, now time.Time) ([]byte, error) {
 	h := sha256.Sum256([]byte("milepost/access-used-id@v1\n" + one.key() + "\n" + hour.Format(time.RFC3339)))
 	_, authentication := one.reader()
 	text, err := record.Draft{
-		Author: u.member, Origin: u.srv.Origin, Type: accessUsed, Subjects: []string{"access/" + one.on.VIN},
+		Author: u.member, Origin: u.srv.Origin, Type: rectype.AccessUsed, Subjects: []string{"access/" + one.on.VIN},
 		ID: record.FormatUUID(record.UUIDv7(hour.UnixMilli(), [16]byte(h[:16]))), Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), Precision: "second",
 		Body: jcs.Make(jcs.Field{Name: "authentication", Value: jcs.Text(authentication)}, jcs.Field{Name: "grant", Value: jcs.Text(one.grant.Hash)},
 			jcs.Field{Name: "size", Value: jcs.Number(int64(one.size))}, jcs.Field{Name: "types", Value: types}),

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -74,7 +75,7 @@ func (f *generator) note(i int, subject string, at time.Time) ([]byte, error) {
 	who := i % len(f.authors)
 	read := time.Now().Add(-time.Hour)
 	text, err := record.Draft{
-		Author: f.authors[who], Origin: f.origin, ID: id, Type: "odometer.reading/1", Subjects: []string{subject},
+		Author: f.authors[who], Origin: f.origin, ID: id, Type: rectype.OdometerReading, Subjects: []string{subject},
 		Captured: record.FormatUTC(read), EventTime: record.FormatUTC(read), Precision: "second",
 		Body: jcs.Make(jcs.Field{Name: "precision", Value: jcs.Text("exact")},
 			jcs.Field{Name: "purpose", Value: jcs.Text("service_in")},

@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
@@ -139,7 +140,7 @@ func registration(c *cluster.Cluster) ([]byte, error) {
 	}
 	now := record.FormatUTC(time.Now())
 	text, err := record.Draft{
-		Author: governors[0], Origin: q.Origin, ID: id, Type: "node.added/1", Subjects: []string{record.Governance},
+		Author: governors[0], Origin: q.Origin, ID: id, Type: rectype.NodeAdded, Subjects: []string{record.Governance},
 		Captured: now, EventTime: now, Precision: "second",
 		Body: body.With("policy", jcs.Texts(policy)).With("prev", jcs.Text(verify.Hex(founding.PolicyRecord().Hash))),
 	}.Text()

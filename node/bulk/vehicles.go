@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/internal/importing/vehiclelist"
+	"github.com/milepost-log/milepost/internal/importing/importplan"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
@@ -15,7 +15,7 @@ type Listed struct{ Text, At string }
 
 // ReadVehicles reads a file with one vehicle per line, or a CSV or XLSX table with a VIN column.
 func ReadVehicles(path string) (listed []Listed, err error) {
-	items, err := vehiclelist.ReadFile(path, "")
+	items, err := importplan.ReadVehicleList(path, "")
 	for _, item := range items {
 		listed = append(listed, Listed{item.Text, fmt.Sprintf("%s, line %d", path, item.Line)})
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -15,7 +16,7 @@ import (
 // odometer readings.
 func (h *Vehicle) Recent(readings bool) (all []*record.Record) {
 	for _, r := range h.Results {
-		if r.Record != nil && r.Record.Def != nil && r.Record.Vehicle() == h.Answer.Subject && (r.Record.Type == "odometer.reading/1" || !readings && r.Record.Def.Case == "") {
+		if r.Record != nil && r.Record.Def != nil && r.Record.Vehicle() == h.Answer.Subject && (r.Record.Type == rectype.OdometerReading || !readings && r.Record.Def.Case == "") {
 			all = append(all, r.Record)
 		}
 	}
@@ -45,7 +46,7 @@ func (h *Vehicle) Propose(d *record.Draft, field string) (value, why string) {
 			return "", ""
 		}
 		for _, r := range slices.Backward(h.Results) {
-			if r.Record != nil && r.Record.Type == "service.visit/1" && r.Record.Author == d.Author {
+			if r.Record != nil && r.Record.Type == rectype.ServiceVisit && r.Record.Author == d.Author {
 				return r.Record.Body.Get("order_no").Str, "the order of " + r.Record.EventTime.Format(time.DateOnly)
 			}
 		}

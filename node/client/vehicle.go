@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -156,7 +157,7 @@ func (h *Vehicle) Whole(at, hash string) (string, error) {
 // Newest returns the most recent visible odometer reading, or nil.
 func (h *Vehicle) Newest() (found *record.Record) {
 	for _, r := range h.Results {
-		if r.Record != nil && r.Record.Type == "odometer.reading/1" && r.Record.Vehicle() == h.Answer.Subject && (found == nil || !r.Record.EventTime.Before(found.EventTime)) {
+		if r.Record != nil && r.Record.Type == rectype.OdometerReading && r.Record.Vehicle() == h.Answer.Subject && (found == nil || !r.Record.EventTime.Before(found.EventTime)) {
 			found = r.Record
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -254,7 +255,7 @@ func CheckReachable(address string) error {
 // node.
 func CheckRegistered(r *record.Record, nodes map[string]*verify.Node) error {
 	address := r.Body.Get("address").Str
-	if now := nodes[r.Body.Get("id").Str]; r.Type != "node.added/1" && r.Type != "node.changed/1" || now != nil &&
+	if now := nodes[r.Body.Get("id").Str]; r.Type != rectype.NodeAdded && r.Type != rectype.NodeChanged || now != nil &&
 		now.Address == address {
 		return nil
 	}

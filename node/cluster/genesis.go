@@ -12,6 +12,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -205,7 +206,7 @@ func (g *genesis) genesis(founding jcs.Value) (*record.Proposed, error) {
 		nodes[0], nodes[i] = nodes[i], nodes[0]
 	}
 	for count := len(nodes); ; count-- {
-		p, err := g.propose("log.genesis/1", record.Governance, g.withNodes(body, nodes[:count], nodes[count:]), len(g.names))
+		p, err := g.propose(rectype.LogGenesis, record.Governance, g.withNodes(body, nodes[:count], nodes[count:]), len(g.names))
 		if fault.Code(err) != "too_large" || count == 1 {
 			return p, err
 		}
@@ -300,7 +301,7 @@ func (g *genesis) member(m *MemberConfig) (*record.Proposed, error) {
 	}
 	body := q.Body().With("documents_checked", jcs.Texts([]string{"founder"})).
 		With("valid_from", jcs.Text(g.now.UTC().Format(time.DateOnly)))
-	return g.propose("member.admitted/1", record.MemberSubject(m.Name), body, g.c.Governs.Threshold)
+	return g.propose(rectype.MemberAdmitted, record.MemberSubject(m.Name), body, g.c.Governs.Threshold)
 }
 
 // propose drafts a record for the first n governors to sign.

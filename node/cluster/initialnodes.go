@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -17,7 +18,7 @@ import (
 func (f *Founding) Nodes() []jcs.Value {
 	nodes := slices.Clone(f.Genesis.Body.Get("nodes").List)
 	for _, r := range f.Records {
-		if r.Type == "node.added/1" {
+		if r.Type == rectype.NodeAdded {
 			nodes = append(nodes, r.Body)
 		}
 	}
@@ -27,7 +28,7 @@ func (f *Founding) Nodes() []jcs.Value {
 // PolicyRecord returns the file's last governance record. Its trust policy lists all the initial nodes.
 func (f *Founding) PolicyRecord() *record.Record {
 	for _, r := range slices.Backward(f.Records) {
-		if r.Type == "node.added/1" {
+		if r.Type == rectype.NodeAdded {
 			return r
 		}
 	}
@@ -82,7 +83,7 @@ func sortedByID(nodes []jcs.Value) []jcs.Value {
 func (g *genesis) addition(registered, pending []jcs.Value, previous [32]byte) (*record.Proposed, error) {
 	body := pending[0].With("prev", jcs.Text(verify.Hex(previous))).
 		With("policy", g.policy(slices.Concat(registered, pending[:1]), pending[1:]))
-	p, err := g.propose("node.added/1", record.Governance, body, g.c.Governs.Threshold)
+	p, err := g.propose(rectype.NodeAdded, record.Governance, body, g.c.Governs.Threshold)
 	if fault.Code(err) == "too_large" {
 		return nil, limits.PolicyTooLarge(err)
 	}

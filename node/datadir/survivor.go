@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -107,9 +108,9 @@ func (s *Survivor) read(dir string, ledger *store.Store, view *log.View) error {
 	err = fsm.EachRecord(view, record.Governance, func(e verify.Entry, r *record.Record) error {
 		s.governance = append(s.governance, placedRecord{r, verify.Place{Index: e.Index, Time: e.Time}})
 		switch r.Type {
-		case "log.genesis/1":
+		case rectype.LogGenesis:
 			s.rules = r.Body.Get("rules")
-		case "rules.published/1":
+		case rectype.RulesPublished:
 			s.rules = jcs.Make(slices.DeleteFunc(slices.Clone(r.Body.Obj), func(f jcs.Field) bool { return f.Name == "prev" })...)
 		}
 		return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/store"
@@ -245,7 +246,7 @@ func (w *walk) record(v *log.View, b *log.Batch, leaf uint64, pos int, batch *fs
 	case !ok:
 		return fmt.Errorf("the leaf hash index does not point to the leaf")
 	}
-	if r.Type == "vehicle.created/1" {
+	if r.Type == rectype.VehicleCreated {
 		w.created++
 		if s, err := v.State(fsm.CreatedState + r.Subject("vehicle")); err != nil || len(s) == 0 {
 			return fmt.Errorf("tree.db does not record that the vehicle was created")

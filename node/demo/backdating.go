@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -24,7 +25,7 @@ func (d *demo) backdate(ctx context.Context) error {
 		return err
 	}
 	replacement := after.Record()
-	replacement.ID, replacement.Type = importer.StableID(dealer, after, 1), "odometer.replaced/1"
+	replacement.ID, replacement.Type = importer.StableID(dealer, after, 1), rectype.OdometerReplaced
 	replacement.Body = jcs.Make().With("kind", jcs.Text("cluster_swapped")).
 		With("before_ref", jcs.Text(verify.Hex(verify.LeafHash(notes[0])))).
 		With("after_ref", jcs.Text(verify.Hex(verify.LeafHash(notes[1]))))

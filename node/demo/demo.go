@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/demo/sample"
 	"github.com/milepost-log/milepost/node/embed"
@@ -166,7 +167,7 @@ func send(ctx context.Context, client *client.Client, notes [][]byte) error {
 func (d *demo) sign(s sample.Series, author string) ([][]byte, error) {
 	draft := s.Readings[0].Record()
 	draft.ID = importer.StableID(author, s.Readings[0], 0)
-	draft.Type = "vehicle.created/1"
+	draft.Type = rectype.VehicleCreated
 	draft.Body = jcs.Make(jcs.Field{Name: "imported", Value: jcs.Boolean(false)},
 		jcs.Field{Name: "make", Value: jcs.Text(s.Make)}, jcs.Field{Name: "model", Value: jcs.Text(s.Model)})
 	drafts := []record.Draft{draft}

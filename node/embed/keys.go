@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -19,12 +20,12 @@ func (c *Cluster) AddKey(ctx context.Context, request []byte) error {
 	if err != nil {
 		return err
 	}
-	return c.administer(ctx, q.Name, "key.added/1", q.Body())
+	return c.administer(ctx, q.Name, rectype.KeyAdded, q.Body())
 }
 
 // GrantRole grants a role to one of a member's actors, as `milepost member role grant` does.
 func (c *Cluster) GrantRole(ctx context.Context, member, actor, role string) error {
-	return c.administer(ctx, member, "role.granted/1",
+	return c.administer(ctx, member, rectype.RoleGranted,
 		jcs.Make(jcs.Field{Name: "actor", Value: jcs.Text(actor)}, jcs.Field{Name: "role", Value: jcs.Text(role)}))
 }
 

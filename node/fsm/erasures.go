@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -17,7 +18,7 @@ import (
 )
 
 // DocumentErased is the record type that orders or confirms the erasure of a document.
-const DocumentErased = "document.erased/1"
+const DocumentErased = rectype.DocumentErased
 
 // Key prefixes for erasures. ErasedState + "<leaf hash>/<hex digest>" marks an erased document. ErasedAtState +
 // "<leaf hash>/<hex digest>/<node ID>" marks a node's confirmation. The value is the leaf hash of the erasure
@@ -33,7 +34,7 @@ func (s *Machine) erased(tx *log.Tx, r *record.Record, t int64) (states []string
 	case DocumentErased:
 		state, refused, err := s.erasure(tx, r, t)
 		return []string{state}, refused, err
-	case "personal.erased/1":
+	case rectype.PersonalErased:
 		states, err = s.personal(tx, r, t)
 	}
 	return states, nil, err
@@ -134,9 +135,9 @@ func checkRetention(tx *log.Tx, vehicle string, other *record.Record, t int64) (
 			}
 			if by := r.Author + ", reason: " + r.Body.Get("reason").Str; slices.Contains(r.Body.Get("records").Strings(), hash) {
 				switch r.Type {
-				case "hold.placed/1":
+				case rectype.HoldPlaced:
 					holds[by] = true
-				case "hold.released/1":
+				case rectype.HoldReleased:
 					delete(holds, by)
 				}
 			}

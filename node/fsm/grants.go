@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -34,11 +35,11 @@ const (
 func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 	vin, state := strings.TrimPrefix(r.Vehicle(), "vehicle/"), byte(inForce)
 	switch r.Type {
-	case "access.granted/1":
+	case rectype.AccessGranted:
 		if member := r.Body.Get("grantee").Get("member").Str; member != "" {
 			tx.PutState(GrantedState+member+" "+vin, []byte{1})
 		}
-	case "access.revoked/1":
+	case rectype.AccessRevoked:
 		grant, err := hex.DecodeString(r.Body.Get("grant").Str)
 		if err != nil {
 			return err
@@ -48,7 +49,7 @@ func noteGrant(tx *log.Tx, r *record.Record, index uint64) error {
 			return err
 		}
 		state = revoked
-	case "documents.shared/1":
+	case rectype.DocumentsShared:
 		with := r.Body.Get("with")
 		tx.PutState(SharedState+r.Author+" "+with.Get("grant").Str+with.Get("readers_of").Str, []byte{byte(r.Body.Get("open").Int)})
 		return nil

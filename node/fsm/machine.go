@@ -15,6 +15,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/sigcache"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/store"
@@ -286,7 +287,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 		return nil
 	}
 	vehicle := r.Subject("vehicle")
-	if r.Type == "vehicle.created/1" && tx.State(CreatedState+vehicle) != nil {
+	if r.Type == rectype.VehicleCreated && tx.State(CreatedState+vehicle) != nil {
 		o.Err = fault.New("created_twice", "type", vehicle+" already has a vehicle.created record")
 		return nil
 	}
@@ -297,7 +298,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	}
 	// A node's operator must be a member. Only nodes enforce this rule. Offline verifiers cannot check it, because a
 	// proof file contains the membership histories of record authors only.
-	if m := r.Body.Get("member").Str; r.Type == "node.added/1" && s.Auth.Members[m] == nil {
+	if m := r.Body.Get("member").Str; r.Type == rectype.NodeAdded && s.Auth.Members[m] == nil {
 		o.Err = fault.New("no_member", "body.member", m+" is not an admitted member and cannot operate a node").WithHint("admit the member first: docs/guides/operator/governance.md")
 		return nil
 	}
@@ -315,7 +316,7 @@ func (s *Machine) applyRecord(tx *log.Tx, ledgerIndex uint64, pos int, r *record
 	if o.Index, err = tx.Add(ledgerIndex, pos, log.Record{Hash: r.Hash, Author: r.Author, ID: r.UUID, Subjects: r.Subjects}); err != nil {
 		return err
 	}
-	if r.Type == "vehicle.created/1" {
+	if r.Type == rectype.VehicleCreated {
 		tx.PutState(CreatedState+vehicle, []byte{1})
 	}
 	if read != "" {

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
-const AccessRead = "access.read/1"
+const AccessRead = rectype.AccessRead
 
 // ReadKeys is the prefix of the state keys that end in "<VIN> <member> <day>". Such a key exists once the log has
 // recorded that the member read the vehicle's history on that day.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/record"
 )
@@ -48,7 +49,7 @@ func HasShares(r *record.Record, subject string) bool {
 		// A governor may have the member's name, and the member must not be able to use up the quota for a decision.
 		return subject == record.MemberSubject(r.Author) && !r.Unchained()
 	}
-	return r.Type == "access.granted/1" || r.Type == "outage.declared/1"
+	return r.Type == rectype.AccessGranted || r.Type == rectype.OutageDeclared
 }
 
 // sharesOf charges a record to its author's quota in each long history, and returns the state to store if the record

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -73,9 +74,9 @@ func short(r *record.Record) string {
 	b := r.Body
 	what := strings.TrimSuffix(r.Type, "/1")
 	switch r.Type {
-	case "key.added/1":
+	case rectype.KeyAdded:
 		return what + " " + governance.KeyID(b.Get("key").Str)
-	case "key.revoked/1":
+	case rectype.KeyRevoked:
 		return fmt.Sprintf("%s %s (%s)", what, b.Get("key_id").Str, b.Get("reason").Str)
 	}
 	return fmt.Sprintf("%s %s %s", what, b.Get("actor").Str, b.Get("role").Str)
@@ -88,7 +89,7 @@ func (a *Administration) Revoke(id, reason, since string) error {
 	if since != "" {
 		body = body.With("since", jcs.Text(since))
 	}
-	return a.Add("key.revoked/1", body)
+	return a.Add(rectype.KeyRevoked, body)
 }
 
 // KeyAt reads the key file at path and returns the member's matching registered key, or nil if there is none.

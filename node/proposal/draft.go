@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
@@ -20,7 +21,7 @@ import (
 // Types lists the record types that governors can propose. The genesis is not among them.
 func Types() (names []string) {
 	for _, t := range record.Types() {
-		if t.Governed() && t.Name != "log.genesis/1" {
+		if t.Governed() && t.Name != rectype.LogGenesis {
 			names = append(names, strings.TrimSuffix(t.Name, "/1"))
 		}
 	}
@@ -32,7 +33,7 @@ func TypeOf(name string) (*record.Type, error) {
 	if !strings.Contains(name, "/") {
 		name += "/1"
 	}
-	if t := record.Lookup(name); t != nil && t.Governed() && t.Name != "log.genesis/1" {
+	if t := record.Lookup(name); t != nil && t.Governed() && t.Name != rectype.LogGenesis {
 		return t, nil
 	}
 	return nil, fault.New("usage", name, "governors do not sign this record type").
@@ -137,7 +138,7 @@ func (d *drafting) id() (string, error) {
 		at = time.UnixMilli(max(at.UnixMilli(), record.UUIDTime(latest).UnixMilli()+1))
 	}
 	id, err := record.NewUUIDv7(at, rand.Reader)
-	if err != nil || d.gov.Level < verify.UnchainedLevel || d.Type.Name == "member.admitted/1" {
+	if err != nil || d.gov.Level < verify.UnchainedLevel || d.Type.Name == rectype.MemberAdmitted {
 		return id, err
 	}
 	return record.ReserveID(id), nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/record"
@@ -19,14 +20,14 @@ import (
 
 // fillers derive a draft's body fields from the requests and the log. They preserve explicitly specified fields.
 var fillers = map[string]func(*drafting) error{
-	"member.admitted/1":   (*drafting).fillAdmitted,
-	"key.added/1":         (*drafting).fillKey,
-	"governors.changed/1": (*drafting).fillGovernors,
-	"node.added/1":        (*drafting).fillNodeAdded,
-	"node.changed/1":      (*drafting).fillNodeChanged,
-	"node.removed/1":      (*drafting).fillNodeRemoved,
-	"rules.published/1":   (*drafting).fillRules,
-	"feature.raised/1":    (*drafting).fillFeature,
+	rectype.MemberAdmitted:   (*drafting).fillAdmitted,
+	rectype.KeyAdded:         (*drafting).fillKey,
+	rectype.GovernorsChanged: (*drafting).fillGovernors,
+	rectype.NodeAdded:        (*drafting).fillNodeAdded,
+	rectype.NodeChanged:      (*drafting).fillNodeChanged,
+	rectype.NodeRemoved:      (*drafting).fillNodeRemoved,
+	rectype.RulesPublished:   (*drafting).fillRules,
+	rectype.FeatureRaised:    (*drafting).fillFeature,
 }
 
 func (d *drafting) noRequest() error {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/datadir"
 	"github.com/milepost-log/milepost/node/internal/limits"
@@ -289,7 +290,7 @@ func (g *Gathering) proposal(founding jcs.Value, origin string, paths []string) 
 		if err != nil {
 			return nil, err
 		}
-		if first := p.Records[0].Record; first.Type != "log.genesis/1" || first.Origin != origin {
+		if first := p.Records[0].Record; first.Type != rectype.LogGenesis || first.Origin != origin {
 			return nil, fault.New("proposal_other", paths[0], "the proposal is not the genesis of "+origin)
 		}
 		if g.After != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
 )
@@ -25,7 +26,7 @@ func (g *Gathering) proposalPaths() (map[string][]string, error) {
 			return nil, err
 		}
 		id := ""
-		if r := p.Records[0].Record; r.Type == "node.added/1" {
+		if r := p.Records[0].Record; r.Type == rectype.NodeAdded {
 			id = r.Body.Get("id").Str
 		}
 		byNode[id] = append(byNode[id], path)

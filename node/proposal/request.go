@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/record"
@@ -166,7 +167,7 @@ func (a *Asking) Member(name string, fields, admins []string) (*cluster.Request,
 			}
 		}
 	}
-	details, err := form.Fields(record.Lookup("member.admitted/1"), details, fields)
+	details, err := form.Fields(record.Lookup(rectype.MemberAdmitted), details, fields)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/internal/limits"
 	"github.com/milepost-log/milepost/node/internal/quorum"
@@ -39,15 +40,15 @@ func Show(out io.Writer, p *record.Proposal, state *governance.State, now time.T
 	}
 	admissions := 0
 	for _, r := range p.Records {
-		if r.Record.Type == "member.admitted/1" {
+		if r.Record.Type == rectype.MemberAdmitted {
 			admissions++
 		}
 	}
-	tabulate := admissions > 1 && p.Records[0].Record.Type != "log.genesis/1"
+	tabulate := admissions > 1 && p.Records[0].Record.Type != rectype.LogGenesis
 	table := &admissionTable{}
 	for _, r := range p.Records {
 		obstacle := obstacleTo(r, state, now)
-		if tabulate && r.Record.Type == "member.admitted/1" {
+		if tabulate && r.Record.Type == rectype.MemberAdmitted {
 			table.rows = append(table.rows, admissionRow{r.Record, cmp.Or(obstacle, signatures(r))})
 		} else {
 			fmt.Fprintf(out, "\n%s\n", strings.TrimSuffix(r.Record.Type, "/1"))
@@ -90,10 +91,10 @@ func downgradeWarning(r *record.Record, state *governance.State) string {
 		return state == nil || !slices.Contains(state.Authority.Governance.Rules.Types, name)
 	}
 	switch {
-	case r.Type == "feature.raised/1":
+	case r.Type == rectype.FeatureRaised:
 		return "Raising the level permanently ends the option to downgrade nodes. " +
 			"Released verifiers that do not know the level will refuse new proof files."
-	case r.Type == "rules.published/1" && slices.ContainsFunc(r.Body.Get("types").Strings(), isNew):
+	case r.Type == rectype.RulesPublished && slices.ContainsFunc(r.Body.Get("types").Strings(), isNew):
 		return "Enabling a new record type permanently ends the option to downgrade nodes to a version without it."
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -143,7 +144,7 @@ const Newest = "newest"
 // IsReading reports whether a field names a reading.
 func IsReading(f record.Field) bool {
 	ref, ok := f.Kind.(record.Ref)
-	return ok && ref.Type == "odometer.reading/1"
+	return ok && ref.Type == rectype.OdometerReading
 }
 
 // IsWork reports whether a field lists work lines, either completed or claimed.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -60,7 +61,7 @@ func (r Reading) Body() jcs.Value {
 func (d Draft) Record() record.Draft {
 	return record.Draft{
 		Body: d.Body(), EventTime: d.EventTime, ID: d.ID, Precision: d.EventPrecision,
-		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: "odometer.reading/1",
+		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: rectype.OdometerReading,
 	}
 }
 

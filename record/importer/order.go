@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -110,7 +111,7 @@ func (d Draft) Visit(reading string, costs []string) record.Draft {
 	}, "opened_at", o.OpenedAt)
 	return record.Draft{
 		Body: jcs.Make(body...), EventTime: o.EventTime, ID: o.ID, Precision: o.EventPrecision,
-		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: "service.visit/1",
+		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: rectype.ServiceVisit,
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -86,16 +87,16 @@ func Of(subject string, size uint64, since int64, results []verify.Result, now t
 			continue
 		}
 		switch of := byHash[b.Get("grant").Str]; {
-		case r.Record.Type == "documents.shared/1":
+		case r.Record.Type == rectype.DocumentsShared:
 			with, open := b.Get("with"), b.Get("open").Int == 1
 			if g := byHash[with.Get("grant").Str]; g != nil {
 				g.Shared = share(g.Shared, at.By, open)
 			} else if of := with.Get("readers_of").Str; of != "" {
 				out.Shared = share(out.Shared, of, open)
 			}
-		case r.Record.Type == "access.read/1":
+		case r.Record.Type == rectype.AccessRead:
 			out.Reads = append(out.Reads, Read{b.Get("member").Str, b.Get("right").Str, record.FormatUTC(r.Record.EventTime), at.By})
-		case r.Record.Type == "access.granted/1":
+		case r.Record.Type == rectype.AccessGranted:
 			g := &Grant{
 				Grant: verify.Hex(r.Hash), State: "in_force", Member: b.Get("grantee").Get("member").Str, Purpose: b.Get("purpose").Str,
 				Scope: record.ScopeWords(b.Get("types")), Expires: b.Get("expires").Str, By: at.By, Granted: at.Time,
@@ -107,9 +108,9 @@ func Of(subject string, size uint64, since int64, results []verify.Result, now t
 			g.ofOwner = (&verify.Grant{Basis: g.Basis, Purpose: g.Purpose}).OfOwner()
 			byHash[g.Grant], out.Grants = g, append(out.Grants, g)
 		case of == nil:
-		case r.Record.Type == "access.revoked/1" && of.Revoked == nil && of.Ended == nil:
+		case r.Record.Type == rectype.AccessRevoked && of.Revoked == nil && of.Ended == nil:
 			of.State, of.Revoked = "revoked", &at
-		case r.Record.Type == "access.used/1":
+		case r.Record.Type == rectype.AccessUsed:
 			of.Used = append(of.Used, at)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -37,7 +38,7 @@ func (c *Condition) FoundIn(lang string) (found []string) {
 func (h *history) condition() *Condition {
 	var scans []judge.Entry // latest first
 	for _, e := range slices.Backward(h.in.Workshop) {
-		if e.Record != nil && e.Record.Type == "diagnostic.scan/1" {
+		if e.Record != nil && e.Record.Type == rectype.DiagnosticScan {
 			scans = append(scans, e)
 		}
 	}
@@ -51,7 +52,7 @@ func (h *history) condition() *Condition {
 	c.scans = scans
 	c.Found = c.FoundIn("en")
 	if r.Body.Has("dtcs") || r.Body.Get("mil_on").Int == 1 {
-		for _, e := range h.of("modification.declared/1") {
+		for _, e := range h.of(rectype.ModificationDeclared) {
 			if !e.EventTime.After(r.EventTime) {
 				c.Modified = e.day
 			}

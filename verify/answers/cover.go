@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -52,7 +53,7 @@ type Claim struct {
 
 func (h *history) claims() (out []Claim) {
 	for _, e := range h.in.Workshop {
-		if e.Record == nil || e.Record.Type != "warranty.claim/1" {
+		if e.Record == nil || e.Record.Type != rectype.WarrantyClaim {
 			continue
 		}
 		day, at := e.Record.Body.Get("failure_date").Str, h.at(e.Record.Body.Get("reading_ref").Str)
@@ -67,7 +68,7 @@ func (h *history) claims() (out []Claim) {
 func (h *history) coverages() (more int) {
 	at := map[string]int{}
 	for _, e := range h.in.Workshop {
-		if e.Record == nil || e.Record.Type != "warranty.cover/1" {
+		if e.Record == nil || e.Record.Type != rectype.WarrantyCover {
 			continue
 		}
 		b := e.Record.Body
@@ -134,7 +135,8 @@ var otherOwner = []string{"sale", "lease_end", "inheritance", "repossession", "r
 
 // OtherOwner reports whether a record transfers the vehicle to a new owner. Scrapping, theft and recovery do not.
 func OtherOwner(r *record.Record) bool {
-	return (r.Type == "vehicle.sold/1" || r.Type == "ownership.changed/1") && slices.Contains(otherOwner, r.Body.Get("kind").Str)
+	return (r.Type == rectype.VehicleSold || r.Type == rectype.OwnershipChanged) &&
+		slices.Contains(otherOwner, r.Body.Get("kind").Str)
 }
 
 // A sale recorded within firstSaleDays of the first sale or lease is treated as the same transaction.
@@ -143,7 +145,7 @@ const firstSaleDays = 31
 // changesOfOwner lists the transfers after the first sale.
 func (h *history) changesOfOwner() (out []Transfer) {
 	first := ""
-	for _, e := range h.of("vehicle.sold/1", "ownership.changed/1") {
+	for _, e := range h.of(rectype.VehicleSold, rectype.OwnershipChanged) {
 		switch kind := e.Body.Get("kind").Str; {
 		case kind == "first_sale" || kind == "lease_start":
 			first = cmp.Or(first, e.day)

@@ -1,6 +1,10 @@
 package answers
 
-import "time"
+import (
+	"time"
+
+	"github.com/milepost-log/milepost/internal/rectype"
+)
 
 // GapDays is the number of days without records from which a gap is reported. The value is chosen so that an annual
 // service or inspection can be five weeks late without causing a gap.
@@ -59,12 +63,12 @@ func (h *history) outages() (out []Outage) {
 	type begun struct{ member, from string }
 	newest := map[begun]int{}
 	for i, n := range h.in.Notices {
-		if n.Record != nil && n.Record.Type == "outage.declared/1" {
+		if n.Record != nil && n.Record.Type == rectype.OutageDeclared {
 			newest[begun{n.Record.Author, n.Record.Body.Get("from").Str}] = i
 		}
 	}
 	for i, n := range h.in.Notices {
-		if n.Record == nil || n.Record.Type != "outage.declared/1" || !authors[n.Record.Author] {
+		if n.Record == nil || n.Record.Type != rectype.OutageDeclared || !authors[n.Record.Author] {
 			continue
 		}
 		b := n.Record.Body

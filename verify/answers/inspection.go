@@ -1,5 +1,7 @@
 package answers
 
+import "github.com/milepost-log/milepost/internal/rectype"
+
 // Inspection is the status of the vehicle's periodic inspection.
 type Inspection struct {
 	Passed string `json:"passed,omitempty" doc:"day of the latest passed inspection"`
@@ -11,7 +13,7 @@ type Inspection struct {
 }
 
 func (h *history) inspection() (i *Inspection) {
-	for _, e := range h.of("inspection.result/1") {
+	for _, e := range h.of(rectype.InspectionResult) {
 		switch passed := e.Body.Get("passed").Int == 1; {
 		case passed:
 			i = &Inspection{Passed: e.day, Until: e.Body.Get("expires").Str, Author: e.Author, Record: e.hash}

@@ -1,6 +1,10 @@
 package answers
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/milepost-log/milepost/internal/rectype"
+)
 
 // Lease is one lease of the vehicle.
 type Lease struct {
@@ -22,12 +26,12 @@ func (h *history) leases() (out []Lease) {
 	var from mileage
 	open := false
 	returned := map[string]string{} // maps a day to the hash of that day's lease_end reading
-	for _, r := range h.of("odometer.reading/1") {
+	for _, r := range h.of(rectype.OdometerReading) {
 		if r.Body.Get("purpose").Str == "lease_end" {
 			returned[r.day] = r.hash
 		}
 	}
-	for _, e := range h.of("vehicle.sold/1", "ownership.changed/1") {
+	for _, e := range h.of(rectype.VehicleSold, rectype.OwnershipChanged) {
 		switch kind := e.Body.Get("kind").Str; {
 		case kind == "lease_start":
 			from = h.at(e.Body.Get("reading_ref").Str)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Mark is a serious event, such as a total loss, that is reported for the rest of the vehicle's life.
@@ -23,9 +25,9 @@ const (
 
 // markKinds lists, by record type, the kinds of event that leave a permanent mark.
 var markKinds = map[string][]string{
-	"insurance.event/1":     {"total_loss", "salvage", "flood", "theft", "recovered"},
-	"ownership.changed/1":   {"stolen", "recovered", "scrapped"},
-	"odometer.disclosure/1": {NotActual, ExceedsLimits},
+	rectype.InsuranceEvent:     {"total_loss", "salvage", "flood", "theft", "recovered"},
+	rectype.OwnershipChanged:   {"stolen", "recovered", "scrapped"},
+	rectype.OdometerDisclosure: {NotActual, ExceedsLimits},
 }
 
 // marks lists the vehicle's permanent marks. Ordinary damage leaves no mark. A total loss stays marked even after
@@ -56,7 +58,7 @@ type Software struct {
 // software returns the latest software version of each control unit.
 func (h *history) software() (out []Software) {
 	units := map[string]*Software{}
-	for _, e := range h.of("software.updated/1") {
+	for _, e := range h.of(rectype.SoftwareUpdated) {
 		ecu, before := e.Body.Get("ecu").Str, e.Body.Get("before").Str
 		s := units[ecu]
 		if s == nil {

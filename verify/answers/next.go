@@ -1,9 +1,12 @@
 package answers
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Next is the next service as specified by a workshop: a date or an odometer value, whichever comes first.
@@ -23,10 +26,10 @@ type Next struct {
 // next reports when the next service is due, according to the latest workshop visit that specified a next service.
 func (h *history) next() (n *Next) {
 	var visit event
-	for _, e := range h.of("service.visit/1") {
-		if v := e.Body.Get("next_service"); v.Kind != 0 {
-			n, visit = &Next{Day: v.Get("date").Str, KM: v.Get("km").Int, Author: e.Author, Record: e.hash}, e
-		} else if n != nil && e.Body.Get("service_type").Str == "maintenance" {
+	for _, e := range h.of(rectype.ServiceVisit) {
+		if v := recbody.VisitOf(e.Body); v.HasNextService {
+			n, visit = &Next{Day: v.NextServiceDate, KM: v.NextServiceKM, Author: e.Author, Record: e.hash}, e
+		} else if n != nil && v.ServiceType == "maintenance" {
 			n.Since = e.day
 		}
 	}
@@ -61,10 +64,8 @@ func (m mileage) measurableFrom(latest mileage) bool {
 // onOdometer takes the odometer value at which a workshop expects the next service, and converts it into total
 // distance. The result is unknown if the visit has no reading, or if the odometer had already reached that value.
 func (h *history) onOdometer(visit event, km int64) mileage {
-	left := visit.Body.Get("reading_out").Str
-	if left == "" {
-		left = visit.Body.Get("reading_in").Str
-	}
+	v := recbody.VisitOf(visit.Body)
+	left := cmp.Or(v.ReadingOut, v.ReadingIn)
 	m := h.at(left)
 	if !m.known || km == 0 {
 		return mileage{}

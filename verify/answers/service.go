@@ -3,6 +3,7 @@ package answers
 import (
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -60,7 +61,7 @@ func (h *history) plans() (out []Plan, more int) {
 	var names []string
 	newest := map[string]int{}
 	for i, n := range h.in.Notices {
-		if n.Record == nil || n.Record.Type != "service.plan/1" ||
+		if n.Record == nil || n.Record.Type != rectype.ServicePlan ||
 			!slices.Contains(h.in.Makers, n.Record.Author) || !record.PlanFits(n.Record, h.in.VIN) {
 			continue
 		}
@@ -86,12 +87,12 @@ func (h *history) plans() (out []Plan, more int) {
 // begins returns the date from which service intervals are counted. This is the date of first registration or, if
 // that is unknown, the date of the first sale. It returns "" if both are unknown.
 func (h *history) begins() string {
-	for _, e := range h.of("vehicle.created/1") {
+	for _, e := range h.of(rectype.VehicleCreated) {
 		if d := e.Body.Get("first_registration").Str; d != "" {
 			return d
 		}
 	}
-	for _, e := range h.of("vehicle.sold/1") {
+	for _, e := range h.of(rectype.VehicleSold) {
 		if k := e.Body.Get("kind").Str; k == "first_sale" || k == "lease_start" {
 			return e.day
 		}
@@ -112,7 +113,7 @@ type work struct {
 }
 
 func (h *history) operations() *work {
-	w := &work{h.of("service.visit/1"), map[string][]int{}}
+	w := &work{h.of(rectype.ServiceVisit), map[string][]int{}}
 	for i, e := range w.visits {
 		for _, line := range e.Body.Get("lines").List {
 			op := line.Get("op_code").Str

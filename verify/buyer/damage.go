@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -28,7 +29,7 @@ type damage struct {
 func (c *car) damages() (all []damage) {
 	var events []*record.Record
 	for _, e := range c.report.Results {
-		if e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == "insurance.event/1" {
+		if e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == rectype.InsuranceEvent {
 			events = append(events, e.Record)
 		}
 	}

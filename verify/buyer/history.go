@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
-
-const readingType = "odometer.reading/1"
 
 // Event is one entry in a car's history: a visit with its readings, work and inspection, or another record with the
 // reading that accompanies it.
@@ -112,14 +111,11 @@ func (f formatter) event(records []*verify.Result, uncounted map[string]string) 
 
 // mileage formats the reading that a record contains or quotes, as entered. It returns "" if there is none.
 func (f formatter) mileage(r *record.Record) string {
-	reading := r.Body
-	if r.Type != readingType {
-		reading = reading.Get("reading")
-	}
-	if !reading.Has("value") {
+	reading := recbody.ReadingIn(r.Type, r.Body)
+	if !reading.HasValue {
 		return ""
 	}
-	return f.value(judge.Value{Value: reading.Get("value").Int, Unit: reading.Get("unit").Str}).Format(f.lang)
+	return f.value(judge.Value{Value: reading.Value, Unit: reading.Unit}).Format(f.lang)
 }
 
 // notes returns the remarks about a record's mileage and about the key that signed it.

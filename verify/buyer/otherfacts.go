@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -40,7 +41,7 @@ func (c *car) stolen() *finding {
 			open, claimed = append(open, m), false
 		case "recovered":
 			e := c.result(m.Record)
-			byInsurer := e != nil && e.Record.Type == "insurance.event/1"
+			byInsurer := e != nil && e.Record.Type == rectype.InsuranceEvent
 			open = slices.DeleteFunc(open, func(theft answers.Mark) bool { return byInsurer || theft.Author == m.Author })
 			claimed = true
 		}
@@ -200,7 +201,7 @@ func (c *car) inspectionFacts() []Beside {
 func (c *car) overruledInspection(latest string) (failed *record.Record) {
 	var results []*verify.Result
 	for i := range c.report.Results {
-		if e := &c.report.Results[i]; e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == "inspection.result/1" {
+		if e := &c.report.Results[i]; e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == rectype.InspectionResult {
 			results = append(results, e)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -22,15 +23,15 @@ const (
 
 // workshopRanks lists the types that record work at a garage or an inspection.
 var workshopRanks = map[string]int{
-	"service.visit/1": rankVisit, "inspection.result/1": rankEvent, "recall.remedied/1": rankEvent,
-	"part.fitted/1": rankDetail, "software.updated/1": rankDetail,
+	rectype.ServiceVisit: rankVisit, rectype.InspectionResult: rankEvent, rectype.RecallRemedied: rankEvent,
+	rectype.PartFitted: rankDetail, rectype.SoftwareUpdated: rankDetail,
 }
 
 func rank(e *verify.Result) int {
 	if e.Record == nil {
 		return rankEvent
 	}
-	if e.Record.Type == readingType {
+	if e.Record.Type == rectype.OdometerReading {
 		return rankReading
 	}
 	if rank, ok := workshopRanks[e.Record.Type]; ok {

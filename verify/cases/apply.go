@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -184,7 +185,7 @@ func (m *move) step() error {
 // other vehicle.
 func (m *move) unseen() error {
 	m.f.doubt("the record that opened its case is not shown")
-	if m.r.Type != reattributed {
+	if m.r.Type != rectype.RecordReattributed {
 		return nil
 	}
 	m.def = correction

@@ -1,22 +1,24 @@
 package cases
 
+import "github.com/milepost-log/milepost/internal/rectype"
+
 // dispute handles an allegation that records are false. An arbitrator makes a finding on each record.
 var dispute = &Case{
 	Name: "dispute", In: "vehicle",
 	Steps: []Step{
-		{On: "dispute.opened/1", Who: "any", Needs: "target attachment:claim arbitrator", To: "opened"},
-		{From: "opened|answered", On: "dispute.answered/1", Who: "author", Needs: "once answer", To: "answered"},
-		{From: "opened|answered", On: "case.evidence/1", Who: "opener|author|maker|INS", Needs: "attachments"},
-		{From: "opened|answered|appealed", On: "case.message/1", Who: "opener|author|maker|INS|arbitrator", Needs: "attachments"},
+		{On: rectype.DisputeOpened, Who: "any", Needs: "target attachment:claim arbitrator", To: "opened"},
+		{From: "opened|answered", On: rectype.DisputeAnswered, Who: "author", Needs: "once answer", To: "answered"},
+		{From: "opened|answered", On: rectype.CaseEvidence, Who: "opener|author|maker|INS", Needs: "attachments"},
+		{From: "opened|answered|appealed", On: rectype.CaseMessage, Who: "opener|author|maker|INS|arbitrator", Needs: "attachments"},
 		// Any arbitrator may decide once the final deadline has passed. Without this rule, the mileage could stay in
 		// dispute permanently if the named arbitrator were suspended or left the consortium.
-		{From: "opened", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
+		{From: "opened", On: rectype.DisputeDecided, Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
 			Needs: "overdue:answer attachment:decision findings", To: "decided"},
-		{From: "answered", On: "dispute.decided/1", Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
+		{From: "answered", On: rectype.DisputeDecided, Who: "arbitrator|breach:arbitrator", Not: "opener's member|author's member|answerer's member",
 			Needs: "attachment:decision findings", To: "decided"},
-		{From: "opened|answered", On: "case.withdrawn/1", Who: "opener", To: "withdrawn"},
-		{From: "decided", On: "dispute.appealed/1", Who: "opener|author", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
-		{From: "appealed", On: "dispute.appeal_decided/1", Who: "ARB:arbitrator", Not: "opener's member|author's member|answerer's member|decider",
+		{From: "opened|answered", On: rectype.CaseWithdrawn, Who: "opener", To: "withdrawn"},
+		{From: "decided", On: rectype.DisputeAppealed, Who: "opener|author", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
+		{From: "appealed", On: rectype.DisputeAppealDecided, Who: "ARB:arbitrator", Not: "opener's member|author's member|answerer's member|decider",
 			Needs: "other_member attachment:decision findings", To: "final"},
 	},
 	Clocks: []Clock{

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -113,13 +114,13 @@ func (m *move) target(hash string) Target {
 	}
 	t.Type, t.Author = r.Type, Party{r.Author, r.Actor}
 	switch r.Type {
-	case "odometer.reading/1", "odometer.replaced/1", "odometer.rollover/1":
+	case rectype.OdometerReading, rectype.OdometerReplaced, rectype.OdometerRollover:
 		t.Reading = hash
-	case "correction.requested/1":
+	case rectype.CorrectionRequested:
 		t.Decided = hash
-	case "correction.decided/1":
+	case rectype.CorrectionDecided:
 		t.Decided = r.Body.Get("case").Str
-	case reattributed:
+	case rectype.RecordReattributed:
 		t.Decided = r.Body.Get("case").Str
 		if carried, err := r.Carried(); err == nil { // the case may be stored under the other vehicle
 			t.Reading = hex.EncodeToString(carried.Hash[:])
@@ -145,7 +146,7 @@ func needTarget(m *move, _ string) error {
 		case found.Hidden:
 			m.f.doubt("the record that its case is about is withheld")
 		case found.Record == nil || !slices.Contains(found.Record.Vehicles(), m.vehicle) || found.Index >= m.f.Index,
-			m.c.Claim != nil && found.Record.Type != "odometer.reading/1":
+			m.c.Claim != nil && found.Record.Type != rectype.OdometerReading:
 			return missing("target", "body", t.Hash+" is not a record of this vehicle that a "+m.def.Name+" can be about")
 		}
 	}
@@ -274,7 +275,8 @@ func (c *Claim) aboutVehicle() bool {
 
 func needSameVehicle(m *move, _ string) error {
 	if m.aboutVehicle() {
-		return missing(reattributed, "type", "use record.reattributed to decide that a reading belongs to another vehicle")
+		return missing(rectype.RecordReattributed, "type",
+			"use record.reattributed to decide that a reading belongs to another vehicle")
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // order handles a dealer's part order for a warranty claim. The shipping statuses may be reported in any sequence,
@@ -21,9 +22,9 @@ var order = &Case{
 		{From: "ordered", On: "part.order/1:shipped", Who: "maker", To: "shipped"},
 		{From: "requested|ordered", On: "part.order/1:cancelled", Who: "opener", To: "cancelled"},
 		{From: "shipped", On: "part.order/1:received", Who: "opener", To: "received"},
-		{From: "requested|ordered|shipped", On: "case.evidence/1", Who: "opener|maker", Needs: "attachments"},
-		{From: "requested|ordered|shipped", On: "case.message/1", Who: "opener|maker", Needs: "attachments"},
-		{From: "requested", On: "case.withdrawn/1", Who: "opener", To: "withdrawn"},
+		{From: "requested|ordered|shipped", On: rectype.CaseEvidence, Who: "opener|maker", Needs: "attachments"},
+		{From: "requested|ordered|shipped", On: rectype.CaseMessage, Who: "opener|maker", Needs: "attachments"},
+		{From: "requested", On: rectype.CaseWithdrawn, Who: "opener", To: "withdrawn"},
 	},
 	Clocks: []Clock{
 		{Name: "decide", In: "requested", If: "unique:no", Working: true},
@@ -62,9 +63,9 @@ var returns = &Case{
 		{From: "requested", On: "part.return/1:refused", Who: "maker:financier", Needs: "field:reason", To: "refused"},
 		{From: "accepted", On: "part.return/1:received", Who: "maker", To: "received"},
 		{From: "received", On: "part.return/1:credited", Who: "maker:financier", Needs: "field:amount", To: "credited"},
-		{From: "requested|accepted|received", On: "case.evidence/1", Who: "opener|maker", Needs: "attachments"},
-		{From: "requested|accepted|received", On: "case.message/1", Who: "opener|maker", Needs: "attachments"},
-		{From: "requested", On: "case.withdrawn/1", Who: "opener", To: "withdrawn"},
+		{From: "requested|accepted|received", On: rectype.CaseEvidence, Who: "opener|maker", Needs: "attachments"},
+		{From: "requested|accepted|received", On: rectype.CaseMessage, Who: "opener|maker", Needs: "attachments"},
+		{From: "requested", On: rectype.CaseWithdrawn, Who: "opener", To: "withdrawn"},
 	},
 	Clocks: []Clock{
 		{Name: "decide", In: "requested", Working: true},

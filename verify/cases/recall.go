@@ -2,6 +2,7 @@ package cases
 
 import (
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // campaign handles a manufacturer's recall campaign, in the campaign's own history. Each affected vehicle has a
@@ -9,8 +10,8 @@ import (
 var campaign = &Case{
 	Name: "campaign", In: "campaign",
 	Steps: []Step{
-		{On: "recall.published/1", Who: "MFR", To: "published"},
-		{From: "published", On: "recall.closed/1", Who: "opener", To: "closed"},
+		{On: rectype.RecallPublished, Who: "MFR", To: "published"},
+		{From: "published", On: rectype.RecallClosed, Who: "opener", To: "closed"},
 	},
 	Clocks: []Clock{{Name: "affects", In: "published", Working: true}},
 	States: map[string]string{"published": "published", "closed": "closed; vehicles that are open stay open"},
@@ -28,11 +29,11 @@ var campaign = &Case{
 var recall = &Case{
 	Name: "recall", In: "vehicle", Under: "campaign",
 	Steps: []Step{
-		{On: "recall.affects/1", Who: "maker", Needs: "campaign", To: "open"},
-		{From: "open|notified|remedied", On: "recall.affects/1", Who: "maker", To: "open"},
-		{From: "open|notified", On: "recall.notified/1", Who: "maker|DLR", To: "notified"},
-		{From: "open|notified", On: "recall.remedied/1", Who: "DLR", To: "remedied"},
-		{From: "open|notified", On: "recall.lifted/1", Who: "maker:support", To: "lifted"},
+		{On: rectype.RecallAffects, Who: "maker", Needs: "campaign", To: "open"},
+		{From: "open|notified|remedied", On: rectype.RecallAffects, Who: "maker", To: "open"},
+		{From: "open|notified", On: rectype.RecallNotified, Who: "maker|DLR", To: "notified"},
+		{From: "open|notified", On: rectype.RecallRemedied, Who: "DLR", To: "remedied"},
+		{From: "open|notified", On: rectype.RecallLifted, Who: "maker:support", To: "lifted"},
 	},
 	Clocks: []Clock{{Name: "notify", In: "open", Working: true}},
 	States: map[string]string{

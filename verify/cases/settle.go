@@ -6,12 +6,11 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
-
-const reattributed = "record.reattributed/1"
 
 func countsOf(v jcs.Value) Counts {
 	c := Counts{Unit: v.Get("unit").Str, EventTime: v.Get("event_time").Str}
@@ -126,7 +125,7 @@ func settleCorrection(m *move) error {
 		counts = m.c.Claim.Counts
 	}
 	switch {
-	case m.r.Type == reattributed:
+	case m.r.Type == rectype.RecordReattributed:
 		e.Kind, e.Reason = Excluded, "wrong_vehicle"
 	case counts == (Counts{}):
 		e.Kind, e.Reason = Excluded, "duplicate"
@@ -147,9 +146,9 @@ func settleCorrection(m *move) error {
 
 func settleDispute(m *move) error {
 	switch m.r.Type {
-	case "dispute.answered/1":
+	case rectype.DisputeAnswered:
 		m.c.Answered = append(m.c.Answered, m.f.Author)
-	case "dispute.decided/1", "dispute.appeal_decided/1":
+	case rectype.DisputeDecided, rectype.DisputeAppealDecided:
 		return m.findings(m.r.Body.Get("outcome").Str)
 	}
 	return nil
@@ -207,7 +206,7 @@ func (m *move) finding(f jcs.Value) error {
 
 // newVehicle returns the vehicle that a reading is reattributed to, or "".
 func (m *move) newVehicle() string {
-	if to := m.r.Body.Get("to_vehicle").Str; to != "" && m.r.Type == reattributed {
+	if to := m.r.Body.Get("to_vehicle").Str; to != "" && m.r.Type == rectype.RecordReattributed {
 		return record.VehicleSubject(to)
 	}
 	return ""

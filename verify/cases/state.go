@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Limits on the stored state of one case and one target.
@@ -71,7 +73,7 @@ type Target struct {
 // odometerChange reports whether the target is an odometer replacement or rollover. Like readings, these affect the
 // mileage.
 func (t *Target) odometerChange() bool {
-	return t.Type == "odometer.replaced/1" || t.Type == "odometer.rollover/1"
+	return t.Type == rectype.OdometerReplaced || t.Type == rectype.OdometerRollover
 }
 
 // Claim is the change that a correction requests.

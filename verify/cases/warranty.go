@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -13,23 +14,23 @@ import (
 var warranty = &Case{
 	Name: "warranty", In: "workshop",
 	Steps: []Step{
-		{On: "warranty.claim/1", Who: "DLR", Needs: "attachment:application attachment:photo reports prior", To: "filed"},
+		{On: rectype.WarrantyClaim, Who: "DLR", Needs: "attachment:application attachment:photo reports prior", To: "filed"},
 		{From: "filed", On: "warranty.status/1:more_info", Who: "maker:support", Else: "ARB:arbitrator", Needs: "field:missing", To: "more_info"},
-		{From: "more_info", On: "case.evidence/1", Who: "opener", Needs: "named", To: "filed"},
+		{From: "more_info", On: rectype.CaseEvidence, Who: "opener", Needs: "named", To: "filed"},
 		{From: "filed", On: "warranty.status/1:registered", Who: "maker:support", Else: "ARB:arbitrator", Needs: "cover", To: "registered"},
-		{From: "registered", On: "warranty.assessed/1", Who: "maker", Needs: "lines"},
+		{From: "registered", On: rectype.WarrantyAssessed, Who: "maker", Needs: "lines"},
 		{From: "registered", On: "warranty.status/1:suspended", Who: "maker:support", Else: "ARB:arbitrator", Needs: "field:reason", To: "suspended"},
 		{From: "suspended", On: "warranty.status/1:resumed", Who: "maker:support", Else: "ARB:arbitrator", Needs: "field:reason", To: "registered"},
 		{From: "registered", On: "warranty.status/1:approved", Who: "maker:support", Else: "ARB:arbitrator", Needs: "lines", To: "approved"},
 		{From: "registered", On: "warranty.status/1:partly", Who: "maker:support", Else: "ARB:arbitrator", Needs: "lines", To: "partly"},
 		{From: "registered", On: "warranty.status/1:refused", Who: "maker:support", Else: "ARB:arbitrator", Needs: "field:reason relied plan", To: "refused"},
-		{From: "approved|partly", On: "warranty.job_report/1", Who: "opener", Needs: "attachment:job_report", To: "reported"},
-		{From: "reported", On: "warranty.payment_requested/1", Who: "opener", Needs: "attachment:invoice", To: "payable"},
-		{From: "payable", On: "warranty.paid/1", Who: "maker:financier", Needs: "request", To: "paid"},
-		{From: "filed|more_info|registered", On: "case.withdrawn/1", Who: "opener", To: "withdrawn"},
-		{From: "refused|partly", On: "warranty.appealed/1", Who: "opener", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
-		{From: "filed|registered|suspended|appealed", On: "case.evidence/1", Who: "opener|maker", Needs: "attachments"},
-		{From: "filed|more_info|registered|suspended|approved|partly|reported|payable|appealed", On: "case.message/1", Who: "opener|maker", Needs: "attachments"},
+		{From: "approved|partly", On: rectype.WarrantyJobReport, Who: "opener", Needs: "attachment:job_report", To: "reported"},
+		{From: "reported", On: rectype.WarrantyPaymentRequested, Who: "opener", Needs: "attachment:invoice", To: "payable"},
+		{From: "payable", On: rectype.WarrantyPaid, Who: "maker:financier", Needs: "request", To: "paid"},
+		{From: "filed|more_info|registered", On: rectype.CaseWithdrawn, Who: "opener", To: "withdrawn"},
+		{From: "refused|partly", On: rectype.WarrantyAppealed, Who: "opener", Needs: "window:appeal attachment:justification attachment:examination", To: "appealed"},
+		{From: "filed|registered|suspended|appealed", On: rectype.CaseEvidence, Who: "opener|maker", Needs: "attachments"},
+		{From: "filed|more_info|registered|suspended|approved|partly|reported|payable|appealed", On: rectype.CaseMessage, Who: "opener|maker", Needs: "attachments"},
 		// If the first decision is withheld, both "upheld" steps match. This step comes first because it leaves the
 		// case open.
 		{From: "appealed", On: "warranty.appeal_decided/1:upheld", If: "was:partly", Who: "maker:support|overdue:arbitrator", Not: "decider", Else: "ARB:arbitrator",
@@ -75,12 +76,12 @@ func settleWarranty(m *move) error {
 	case m.opening:
 		m.c.Lines, m.c.Version = len(m.r.Body.Get("lines").List), m.r.Body.Get("version").Int
 		m.replace()
-	case m.r.Type == "warranty.status/1":
+	case m.r.Type == rectype.WarrantyStatus:
 		m.c.Missing = m.r.Body.Get("missing").Strings()
 		if s := outcomeOf(m.r.Body); s == "approved" || s == "partly" || s == "refused" {
 			m.decide(s)
 		}
-	case m.r.Type == "warranty.appeal_decided/1":
+	case m.r.Type == rectype.WarrantyAppealDecided:
 		m.decide(outcomeOf(m.r.Body))
 	}
 	return nil
@@ -217,7 +218,7 @@ func needPlan(m *move, _ string) error {
 	for _, maker := range append(m.f.Makers(m.vehicle), m.f.Author.Member) {
 		found := m.f.Find(record.NoticeSubject(maker), b.Get("plan_ref").Str)
 		hidden = hidden || found.Hidden
-		if r := found.Record; r != nil && r.Type == "service.plan/1" && r.Author == maker {
+		if r := found.Record; r != nil && r.Type == rectype.ServicePlan && r.Author == maker {
 			if !record.PlanFits(r, strings.TrimPrefix(m.vehicle, "vehicle/")) {
 				return missing("plan_ref", "body.plan_ref", "that plan is for other vehicles")
 			}
@@ -250,7 +251,7 @@ func needNamed(m *move, _ string) error {
 func needRequest(m *move, _ string) error {
 	for _, ref := range m.r.Envelope.Get("refs").Strings() {
 		found := m.f.Find(m.subject, ref)
-		if r := found.Record; r != nil && r.Type == "warranty.payment_requested/1" && r.Body.Get("case").Str == m.c.ID {
+		if r := found.Record; r != nil && r.Type == rectype.WarrantyPaymentRequested && r.Body.Get("case").Str == m.c.ID {
 			return nil
 		}
 		if found.Hidden {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
@@ -54,16 +56,16 @@ func CountsOf(vehicles []Vehicle, r *Report, o Options) *Counts {
 		for _, e := range vehicles[i].Entries {
 			switch {
 			case e.Record == nil || !o.holds(dayOf(e.Record.EventTime)):
-			case e.Record.Type == "vehicle.sold/1":
+			case e.Record.Type == rectype.VehicleSold:
 				add(row.VIN, "sold", e.Record.Body.Get("kind").Str, dayOf(e.Record.EventTime))
-			case e.Record.Type == "service.visit/1" && answers.IsRepair(e.Record):
-				for _, l := range e.Record.Body.Get("lines").List {
-					add(row.VIN, "repaired", l.Get("work_type").Str, "")
+			case e.Record.Type == rectype.ServiceVisit && answers.IsRepair(e.Record):
+				for _, line := range recbody.LinesOf(e.Record.Body) {
+					add(row.VIN, "repaired", line.WorkType, "")
 				}
 			}
 		}
 		for _, e := range vehicles[i].Workshop {
-			if e.Record != nil && e.Record.Type == "diagnostic.scan/1" && o.holds(dayOf(e.Record.EventTime)) {
+			if e.Record != nil && e.Record.Type == rectype.DiagnosticScan && o.holds(dayOf(e.Record.EventTime)) {
 				for _, d := range e.Record.Body.Get("dtcs").List {
 					add(row.VIN, "trouble_code", d.Get("code").Str, "")
 				}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/internal/mileage"
@@ -73,7 +74,7 @@ func Score(m *verify.Meaning, results []verify.Result, unattended []verify.Unatt
 	}
 	t := Scorecard{}
 	for _, e := range results {
-		if e.Record == nil || e.Record.Type != "odometer.reading/1" {
+		if e.Record == nil || e.Record.Type != rectype.OdometerReading {
 			continue
 		}
 		hash, row := verify.Hex(e.Hash), t.row(e.Record.Author)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -74,8 +76,9 @@ func Downtime(stays []Stay, from, to, now time.Time) (total time.Duration) {
 func Stays(vehicle, workshop []judge.Entry, readings []judge.Reading) []Stay {
 	stays := orderStays(workshop, readings)
 	for _, e := range vehicle {
-		if r := e.Record; r != nil && r.Type == "service.visit/1" {
-			if opened, err := record.ParseTime(r.Body.Get("opened_at").Str); err == nil && opened.Before(r.EventTime) {
+		if r := e.Record; r != nil && r.Type == rectype.ServiceVisit {
+			opened, err := record.ParseTime(recbody.VisitOf(r.Body).OpenedAt)
+			if err == nil && opened.Before(r.EventTime) {
 				stays = append(stays, Stay{Workshop: r.Author, From: opened, To: r.EventTime})
 			}
 		}
@@ -98,7 +101,7 @@ func orderStays(workshop []judge.Entry, readings []judge.Reading) (stays []Stay)
 	open, updated := map[order]int{}, map[order]time.Time{}
 	for _, e := range workshop {
 		r := e.Record
-		if r == nil || r.Type != "service.progress/1" {
+		if r == nil || r.Type != rectype.ServiceProgress {
 			continue
 		}
 		key := order{r.Author, r.Body.Get("order").Str}
@@ -161,7 +164,7 @@ func checkIn(entries []judge.Entry, readings []judge.Reading) (stay Stay, ok boo
 		case r == nil:
 		case e.Hash == arrival.Hash:
 			ok = r.Body.Get("purpose").Str == "service_in"
-		case r.Type == "service.visit/1", r.Type == "service.progress/1" && r.Body.Get("state").Str != "booked":
+		case r.Type == rectype.ServiceVisit, r.Type == rectype.ServiceProgress && r.Body.Get("state").Str != "booked":
 			if r.Body.Get("reading_in").Str == arrival.Hash || !r.EventTime.Before(stay.From) {
 				return Stay{}, false
 			}

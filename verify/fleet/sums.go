@@ -7,8 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -58,12 +59,12 @@ func (s *sums) vehicle(v *Vehicle) VehicleRow {
 		return row
 	}
 	for _, e := range v.Entries {
-		if e.Record != nil && e.Record.Type == "vehicle.created/1" {
+		if e.Record != nil && e.Record.Type == rectype.VehicleCreated {
 			row.Make, row.Model = e.Record.Body.Get("make").Str, e.Record.Body.Get("model").Str
 		}
 	}
 	for _, e := range v.Entries {
-		if e.Record == nil || e.Record.Type != "service.visit/1" || !s.holds(dayOf(e.Record.EventTime)) {
+		if e.Record == nil || e.Record.Type != rectype.ServiceVisit || !s.holds(dayOf(e.Record.EventTime)) {
 			continue
 		}
 		s.visit(&row, e.Record)
@@ -94,23 +95,22 @@ func (s *sums) visit(row *VehicleRow, r *record.Record) {
 	if model == "" {
 		model = "not shown"
 	}
-	for _, line := range r.Body.Get("lines").List {
-		in := []*group{s.group("year", dayOf(r.EventTime)[:4]), s.group("model", model), s.group("work", line.Get("work_type").Str), s.group("shop", r.Author)}
-		var numbers []string
-		for _, p := range line.Get("parts").List {
-			numbers = append(numbers, p.Get("no").Str)
+	visit, day := recbody.VisitOf(r.Body), dayOf(r.EventTime)
+	for _, line := range recbody.LinesOf(r.Body) {
+		in := []*group{
+			s.group("year", day[:4]), s.group("model", model), s.group("work", line.WorkType), s.group("shop", r.Author),
 		}
 		if s.Lines {
 			s.lines = append(s.lines, LineRow{
-				Label: row.Label, VIN: row.VIN, Day: dayOf(r.EventTime), Shop: r.Author, Order: r.Body.Get("order_no").Str, Kind: r.Body.Get("service_type").Str,
-				Work: line.Get("work_type").Str, Done: line.Get("correction").Str, Parts: strings.Join(numbers, " "), Hours: line.Get("hours_100").Int,
-				Pay: line.Get("pay").Str, Cost: s.cost(r, line),
+				Label: row.Label, VIN: row.VIN, Day: day, Shop: r.Author, Order: visit.OrderNo, Kind: visit.ServiceType,
+				Work: line.WorkType, Done: line.Correction, Parts: strings.Join(line.PartNumbers, " "), Hours: line.Hours100,
+				Pay: line.Pay, Cost: s.cost(r, line),
 			})
 		}
-		if len(numbers) > 0 {
+		if len(line.PartNumbers) > 0 {
 			// A line item has a single cost, so the whole cost is assigned to the group of the first part in the
 			// line.
-			prefix, _, _ := strings.Cut(numbers[0], "-")
+			prefix, _, _ := strings.Cut(line.PartNumbers[0], "-")
 			in = append(in, s.group("part", prefix))
 		}
 		s.line(&row.Work, r, line)
@@ -124,19 +124,19 @@ func (s *sums) visit(row *VehicleRow, r *record.Record) {
 	}
 }
 
-func (s *sums) line(w *Work, r *record.Record, line jcs.Value) {
+func (s *sums) line(w *Work, r *record.Record, line recbody.Line) {
 	w.Lines++
-	w.Hours100 += line.Get("hours_100").Int
+	w.Hours100 += line.Hours100
 	if a := s.cost(r, line); a != nil {
 		w.Cost.add(*a)
-	} else if line.Has("cost") {
+	} else if line.Cost != "" {
 		w.Unopened++
 	}
 }
 
 // cost returns a line's cost, or nil if it has none or its opening is missing.
-func (s *sums) cost(r *record.Record, line jcs.Value) *Amount {
-	if a, ok := s.costs[[2]string{r.ID, line.Get("cost").Str}]; ok {
+func (s *sums) cost(r *record.Record, line recbody.Line) *Amount {
+	if a, ok := s.costs[[2]string{r.ID, line.Cost}]; ok {
 		return &a
 	}
 	return nil
@@ -151,7 +151,7 @@ type code struct {
 // scans counts a vehicle's trouble codes, once per scan.
 func (s *sums) scans(v *Vehicle) {
 	for _, e := range v.Workshop {
-		if e.Record == nil || e.Record.Type != "diagnostic.scan/1" || !s.holds(dayOf(e.Record.EventTime)) {
+		if e.Record == nil || e.Record.Type != rectype.DiagnosticScan || !s.holds(dayOf(e.Record.EventTime)) {
 			continue
 		}
 		seen := map[string]bool{}

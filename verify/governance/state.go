@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -113,9 +114,9 @@ func (s *State) Apply(r *record.Record, now time.Time) {
 func (s *State) apply(r *record.Record, at verify.Place) {
 	s.Authority.Apply(r, at)
 	switch r.Type {
-	case "log.genesis/1":
+	case rectype.LogGenesis:
 		s.Rules = r.Body.Get("rules")
-	case "rules.published/1":
+	case rectype.RulesPublished:
 		s.Rules = r.Body.With("prev", jcs.Value{})
 	}
 }

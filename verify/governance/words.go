@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -53,22 +54,22 @@ func (w *wording) whom() string {
 }
 
 var describers = map[string]func(*wording){
-	"log.genesis/1":       (*wording).genesis,
-	"log.closed/1":        (*wording).closed,
-	"governors.changed/1": (*wording).governors,
-	"rules.published/1":   (*wording).rules,
-	"feature.raised/1":    (*wording).feature,
-	"node.added/1":        (*wording).nodeAdded,
-	"node.changed/1":      (*wording).nodeChanged,
-	"node.removed/1":      (*wording).nodeRemoved,
-	"member.admitted/1":   (*wording).admitted,
-	"member.changed/1":    (*wording).memberChanged,
-	"member.suspended/1":  (*wording).suspended,
-	"member.reinstated/1": (*wording).reinstated,
-	"role.granted/1":      (*wording).roleGranted,
-	"role.revoked/1":      (*wording).roleRevoked,
-	"key.added/1":         (*wording).keyAdded,
-	"key.revoked/1":       (*wording).keyRevoked,
+	rectype.LogGenesis:       (*wording).genesis,
+	rectype.LogClosed:        (*wording).closed,
+	rectype.GovernorsChanged: (*wording).governors,
+	rectype.RulesPublished:   (*wording).rules,
+	rectype.FeatureRaised:    (*wording).feature,
+	rectype.NodeAdded:        (*wording).nodeAdded,
+	rectype.NodeChanged:      (*wording).nodeChanged,
+	rectype.NodeRemoved:      (*wording).nodeRemoved,
+	rectype.MemberAdmitted:   (*wording).admitted,
+	rectype.MemberChanged:    (*wording).memberChanged,
+	rectype.MemberSuspended:  (*wording).suspended,
+	rectype.MemberReinstated: (*wording).reinstated,
+	rectype.RoleGranted:      (*wording).roleGranted,
+	rectype.RoleRevoked:      (*wording).roleRevoked,
+	rectype.KeyAdded:         (*wording).keyAdded,
+	rectype.KeyRevoked:       (*wording).keyRevoked,
 }
 
 // KeyID returns the ID of a verifier key, or the last eight digits of a TLS pin.

@@ -3,6 +3,8 @@ package judge
 import (
 	"fmt"
 	"testing"
+
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // BenchmarkJudge500 judges two histories of 500 readings. One has no errors, and the other has an error in every
@@ -33,7 +35,7 @@ func BenchmarkReplacedWithoutEnd(b *testing.B) {
 		h := &History{}
 		for i := range n {
 			h.Entries = append(h.Entries, row{day: int64(i / 4), value: int64(20_000 + i), author: "garage"}.entry(2*i))
-			h.Entries = append(h.Entries, happening{replacedType, int64(i / 4), 2 * i, 2 * i, 0, ""}.entry(2*i+1))
+			h.Entries = append(h.Entries, happening{rectype.OdometerReplaced, int64(i / 4), 2 * i, 2 * i, 0, ""}.entry(2*i+1))
 		}
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			for range b.N {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/milepost-log/milepost/verify/internal/typo"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // The expected results were worked out by hand; docs/reference/judgement.md explains several.
@@ -176,7 +176,7 @@ func TestRepairsOfTwoSides(t *testing.T) {
 func TestEntryErrorKinds(t *testing.T) {
 	t.Parallel()
 	has := map[string]bool{}
-	for _, c := range typo.Candidates(1_203, "KMT") {
+	for _, c := range scalar.Typos(1_203, "KMT") {
 		if c.Value < 2 || c.Value > maxValue || c.Value == 1_203 && c.Unit == "KMT" {
 			t.Errorf("%+v", c)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -61,7 +62,7 @@ func (r row) entry(i int) Entry {
 	if len(r.confirmed) > 0 {
 		body = append(body, field("confirmed", jcs.Texts(r.confirmed)))
 	}
-	return entry(i, readingType, or(r.author, fmt.Sprintf("author%d", i)), when, precision, body...)
+	return entry(i, rectype.OdometerReading, or(r.author, fmt.Sprintf("author%d", i)), when, precision, body...)
 }
 
 // entry builds record i, logged an hour after its event.

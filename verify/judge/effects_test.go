@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -226,7 +227,7 @@ func noteOf(t *testing.T, r row) []byte {
 		Author: "garage.example", Body: e.Record.Body, Captured: record.FormatUTC(e.Record.EventTime),
 		EventTime: record.FormatTime(e.Record.EventTime), ID: "01890a5d-ac96-774b-bcce-b302099a8057",
 		Origin: "log.example/0123456789012345678901234567890123456789", Precision: "date",
-		Subjects: []string{"vehicle/WVWZZZ1JZXW000002"}, Type: readingType,
+		Subjects: []string{"vehicle/WVWZZZ1JZXW000002"}, Type: rectype.OdometerReading,
 	}.Text()
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -162,7 +163,7 @@ func (q *inquiry) flagStep(a, b *point, add func(Flag)) {
 
 // flagReports flags decisions made after a mileage report was issued.
 func (q *inquiry) flagReports(add func(Flag)) {
-	first := slices.IndexFunc(q.h.Access, func(e Entry) bool { return e.Record != nil && e.Record.Type == "report.issued/1" })
+	first := slices.IndexFunc(q.h.Access, func(e Entry) bool { return e.Record != nil && e.Record.Type == rectype.ReportIssued })
 	if first < 0 {
 		return
 	}

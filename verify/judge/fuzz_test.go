@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -72,7 +73,7 @@ func wild(data []byte) (*History, Params) {
 		e := r.entry(i)
 		switch next() % 12 {
 		case 0:
-			e = happening{pick(replacedType, rolloverType), r.day, int(next()%8) - 1, int(next()%8) - 1, next() % 9, "a"}.entry(i)
+			e = happening{pick(rectype.OdometerReplaced, rectype.OdometerRollover), r.day, int(next()%8) - 1, int(next()%8) - 1, next() % 9, "a"}.entry(i)
 		case 1:
 			e = entry(i, "vehicle.created/1", "m", epoch, "date", field("imported", jcs.Boolean(next()%2 == 0)), number("odometer_digits", next()%8))
 		case 2:

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/milepost-log/milepost/verify/internal/typo"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // drive generates honest readings. The mileage never falls, and it rises by at most 900 km a day. Readings on the
@@ -67,7 +67,7 @@ func TestNoHonestReadingIsNamed(t *testing.T) {
 		case 0:
 			rs[i].value = rapid.Int64Range(0, maxValue).Draw(t, "value")
 		case 1:
-			cs := typo.Candidates(rs[i].value, "KMT")
+			cs := scalar.Typos(rs[i].value, "KMT")
 			c := cs[rapid.IntRange(0, len(cs)-1).Draw(t, "slip")]
 			rs[i].value, rs[i].unit = c.Value, c.Unit
 		case 2:

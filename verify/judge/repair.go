@@ -5,16 +5,16 @@ import (
 	"math/bits"
 	"slices"
 
-	"github.com/milepost-log/milepost/verify/internal/typo"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Kinds of entry error.
 const (
-	Transposed   = typo.Transposed   // two neighbouring digits swapped
-	UnitMixed    = typo.UnitMixed    // miles entered as kilometres, or the reverse
-	ExtraDigit   = typo.ExtraDigit   // one digit too many
-	MissingDigit = typo.MissingDigit // one digit missing
-	DigitTypo    = typo.WrongDigit   // one digit wrong
+	Transposed   = scalar.Transposed   // two neighbouring digits swapped
+	UnitMixed    = scalar.UnitMixed    // miles entered as kilometres, or the reverse
+	ExtraDigit   = scalar.ExtraDigit   // one digit too many
+	MissingDigit = scalar.MissingDigit // one digit missing
+	DigitTypo    = scalar.WrongDigit   // one digit wrong
 )
 
 // Suggestion is a value that the author may have intended. It is never applied automatically.
@@ -28,7 +28,7 @@ type Suggestion struct {
 // Intended lists every value that one entry error could have turned into the given value. It does not consider the
 // vehicle's history, and leaves the field Record empty.
 func Intended(value int64, unit string) (all []Suggestion) {
-	for _, c := range typo.Candidates(value, unit) {
+	for _, c := range scalar.Typos(value, unit) {
 		all = append(all, Suggestion{Kind: c.Kind, Value: c.Value, Unit: c.Unit})
 	}
 	return all
@@ -38,7 +38,7 @@ func Intended(value int64, unit string) (all []Suggestion) {
 const maxSuggestions = 3
 
 type candidate struct {
-	typo.Candidate
+	scalar.Typo
 	x       int64
 	outside bool  // the value agrees with a neighbour only because of the error margin
 	off     int64 // distance in mm from the value interpolated between the neighbours
@@ -50,8 +50,8 @@ type candidate struct {
 func (q *inquiry) repairs(part []*point, k int) []Suggestion {
 	n := q.neighboursOf(part, k)
 	var fits []candidate
-	for _, t := range typo.Candidates(part[k].Entered.Value, part[k].Entered.Unit) {
-		if c := (candidate{Candidate: t}); q.fit(part[k], n, &c) {
+	for _, t := range scalar.Typos(part[k].Entered.Value, part[k].Entered.Unit) {
+		if c := (candidate{Typo: t}); q.fit(part[k], n, &c) {
 			fits = append(fits, c)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -92,7 +93,7 @@ func TestFlags(t *testing.T) {
 		"an estimate":             {rows(row{value: 10, source: "estimate"}), []string{"estimate 0"}},
 		"words of the author":     {rows(row{value: 1, confirmed: []string{"sentinel", "rate"}}), []string{"rate_warned 0", "sentinel_confirmed 0"}},
 		"from abroad":             {created(rows(row{value: 5}), 0, field("imported", jcs.Boolean(true))), []string{"imported 1"}},
-		"a rollover out of place": {with(rows(row{value: 5}), happening{rolloverType, 1, 0, 0, 5, ""}), []string{"rollover_implausible 1"}},
+		"a rollover out of place": {with(rows(row{value: 5}), happening{rectype.OdometerRollover, 1, 0, 0, 5, ""}), []string{"rollover_implausible 1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

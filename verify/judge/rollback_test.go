@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -76,9 +77,9 @@ func TestNobodyIsNamedAtAReplacement(t *testing.T) {
 		"not recorded, two of one day":                {[]row{before, after}, nil, 105_000, []string{"02"}},
 		"not recorded, three of one day":              {[]row{before, after, at("12:00", 7)}, nil, 105_002, []string{"02"}},
 		"replaced twice":                              {[]row{after, next, {day: 900, value: 10, purpose: "after_replacement"}, {day: 999, value: 2_010}}, nil, 104_995, []string{"02"}},
-		"recorded":                                    {[]row{before, after, next}, []happening{{replacedType, 700, 3, 4, 0, "garage"}}, 107_995, []string{"02"}},
-		"recorded, the old one unread":                {[]row{after, at("18:00", 155)}, []happening{{replacedType, 700, -1, 3, 0, "garage"}}, 100_150, []string{"02"}},
-		"recorded, the new one read before it was in": {[]row{before, after, at("08:00", 7)}, []happening{{replacedType, 700, 3, 4, 0, "garage"}}, 105_002, []string{"02"}},
+		"recorded":                                    {[]row{before, after, next}, []happening{{rectype.OdometerReplaced, 700, 3, 4, 0, "garage"}}, 107_995, []string{"02"}},
+		"recorded, the old one unread":                {[]row{after, at("18:00", 155)}, []happening{{rectype.OdometerReplaced, 700, -1, 3, 0, "garage"}}, 100_150, []string{"02"}},
+		"recorded, the new one read before it was in": {[]row{before, after, at("08:00", 7)}, []happening{{rectype.OdometerReplaced, 700, 3, 4, 0, "garage"}}, 105_002, []string{"02"}},
 		"the new one goes on where the old one ended": {[]row{{day: 700, value: 105_000, purpose: "after_replacement"}}, nil, 105_000, []string{"00"}},
 	} {
 		t.Run(name, func(t *testing.T) {

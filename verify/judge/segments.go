@@ -5,13 +5,9 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/cases"
-)
-
-const (
-	replacedType = "odometer.replaced/1"
-	rolloverType = "odometer.rollover/1"
 )
 
 // event is an odometer replacement or rollover.
@@ -36,11 +32,12 @@ func (q *inquiry) events() []*event {
 	for i := range q.h.Entries {
 		in := &q.h.Entries[i]
 		r := in.Record
-		if r == nil || r.Type != replacedType && r.Type != rolloverType || !validTime(r.EventTime) || gone[in.Hash] {
+		if r == nil || r.Type != rectype.OdometerReplaced && r.Type != rectype.OdometerRollover ||
+			!validTime(r.EventTime) || gone[in.Hash] {
 			continue
 		}
 		e := &event{
-			entry: in, replaced: r.Type == replacedType, digits: r.Body.Get("digits").Int,
+			entry: in, replaced: r.Type == rectype.OdometerReplaced, digits: r.Body.Get("digits").Int,
 			before: q.mileage(r.Body.Get("before_ref").Str), after: q.mileage(r.Body.Get("after_ref").Str),
 			sec: r.EventTime.Unix(), dateOnly: r.Precision == "date",
 		}

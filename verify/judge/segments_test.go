@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -28,7 +29,7 @@ func (e happening) entry(i int) Entry {
 	if e.after >= 0 {
 		body = append(body, text("after_ref", hashOf(e.after)))
 	}
-	if e.typ == rolloverType {
+	if e.typ == rectype.OdometerRollover {
 		body = append(body, number("digits", e.digits))
 	} else {
 		body = append(body, text("kind", "replaced"))
@@ -74,31 +75,31 @@ func TestReplacementsAndRollovers(t *testing.T) {
 		parts   []int
 	}{
 		"no record of it":       {rows(swap...), []string{"04"}, []int64{80_000, 89_900, 90_000, 10, 10_000}, nil},
-		"recorded and attested": {with(rows(swap...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil},
+		"recorded and attested": {with(rows(swap...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil},
 		"recorded twice": {
-			with(rows(swap...), happening{replacedType, 100, 2, 3, 0, ""}, happening{replacedType, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil,
+			with(rows(swap...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}, happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil,
 		},
 		"recorded twice, with its readings": {
-			with(rows(append(slices.Clone(swap), swap[2], swap[3])...), happening{replacedType, 100, 2, 3, 0, ""}, happening{replacedType, 100, 5, 6, 0, ""}),
+			with(rows(append(slices.Clone(swap), swap[2], swap[3])...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}, happening{rectype.OdometerReplaced, 100, 5, 6, 0, ""}),
 			[]string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990, 90_000, 90_000}, nil,
 		},
 		"attested by its own author only": {
-			with(rows(swap...), happening{replacedType, 100, 2, 3, 0, "inspector"}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil,
+			with(rows(swap...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, "inspector"}), []string{"00"}, []int64{80_000, 89_900, 90_000, 90_000, 99_990}, nil,
 		},
-		"nobody near":                   {with(rows(swap[0], swap[2], swap[3], swap[4]), happening{replacedType, 100, 1, 2, 0, ""}), []string{"02"}, []int64{80_000, 90_000, 90_000, 99_990}, nil},
-		"somebody near, 31 days before": {with(rows(ago(31, 89_000)...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_000, 90_000, 90_000, 99_990}, nil},
-		"nobody near, 32 days before":   {with(rows(ago(32, 89_000)...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"02"}, []int64{80_000, 89_000, 90_000, 90_000, 99_990}, nil},
-		"somebody near, on its day":     {with(rows(ago(0, 89_990)...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_990, 90_000, 90_000, 99_990}, nil},
-		"somebody near saw more":        {with(rows(ago(10, 90_101)...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"04", "02"}, []int64{80_000, 90_101, 90_000, 90_000, 99_990}, nil},
-		"somebody near saw much less":   {with(rows(ago(1, 87_999)...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"04", "02"}, []int64{80_000, 87_999, 90_000, 90_000, 99_990}, nil},
-		"and before an estimate":        {with(rows(dead...), happening{replacedType, 100, 2, 3, 0, ""}), []string{"02"}, []int64{80_000, 90_000, 89_000, 89_000, 98_990}, nil},
-		"the old one unread":            {with(rows(swap...), happening{replacedType, 100, -1, 3, 0, ""}), []string{"02"}, []int64{80_000, 89_900, 90_000, 10, 10_000}, []int{0, 0, 0, 1, 1}},
-		"a rollover, attested":          {with(rows(turn...), happening{rolloverType, 100, 2, 3, 5, ""}), []string{"00"}, []int64{80_000, 99_500, 99_990, 100_100, 110_000}, nil},
-		"a rollover nobody attests":     {with(rows(turn[0], turn[2], turn[3], turn[4]), happening{rolloverType, 100, 1, 2, 5, ""}), []string{"01"}, []int64{80_000, 99_990, 100_100, 110_000}, nil},
-		"a rollover at the floor":       {with(rows(floor(90_000)...), happening{rolloverType, 100, 2, 3, 5, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 100_100, 110_000}, nil},
-		"a rollover a km below it":      {with(rows(floor(89_999)...), happening{rolloverType, 100, 2, 3, 5, ""}), []string{"04"}, []int64{80_000, 89_900, 89_999, 100, 10_000}, nil},
-		"a rollover too early":          {with(rows(swap...), happening{rolloverType, 100, 0, 3, 5, ""}), []string{"04"}, []int64{80_000, 89_900, 90_000, 10, 10_000}, nil},
-		"of six digits, too early":      {with(rows(turn...), happening{rolloverType, 100, 2, 3, 6, ""}), []string{"04"}, []int64{80_000, 99_500, 99_990, 100, 10_000}, nil},
+		"nobody near":                   {with(rows(swap[0], swap[2], swap[3], swap[4]), happening{rectype.OdometerReplaced, 100, 1, 2, 0, ""}), []string{"02"}, []int64{80_000, 90_000, 90_000, 99_990}, nil},
+		"somebody near, 31 days before": {with(rows(ago(31, 89_000)...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_000, 90_000, 90_000, 99_990}, nil},
+		"nobody near, 32 days before":   {with(rows(ago(32, 89_000)...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"02"}, []int64{80_000, 89_000, 90_000, 90_000, 99_990}, nil},
+		"somebody near, on its day":     {with(rows(ago(0, 89_990)...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"00"}, []int64{80_000, 89_990, 90_000, 90_000, 99_990}, nil},
+		"somebody near saw more":        {with(rows(ago(10, 90_101)...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"04", "02"}, []int64{80_000, 90_101, 90_000, 90_000, 99_990}, nil},
+		"somebody near saw much less":   {with(rows(ago(1, 87_999)...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"04", "02"}, []int64{80_000, 87_999, 90_000, 90_000, 99_990}, nil},
+		"and before an estimate":        {with(rows(dead...), happening{rectype.OdometerReplaced, 100, 2, 3, 0, ""}), []string{"02"}, []int64{80_000, 90_000, 89_000, 89_000, 98_990}, nil},
+		"the old one unread":            {with(rows(swap...), happening{rectype.OdometerReplaced, 100, -1, 3, 0, ""}), []string{"02"}, []int64{80_000, 89_900, 90_000, 10, 10_000}, []int{0, 0, 0, 1, 1}},
+		"a rollover, attested":          {with(rows(turn...), happening{rectype.OdometerRollover, 100, 2, 3, 5, ""}), []string{"00"}, []int64{80_000, 99_500, 99_990, 100_100, 110_000}, nil},
+		"a rollover nobody attests":     {with(rows(turn[0], turn[2], turn[3], turn[4]), happening{rectype.OdometerRollover, 100, 1, 2, 5, ""}), []string{"01"}, []int64{80_000, 99_990, 100_100, 110_000}, nil},
+		"a rollover at the floor":       {with(rows(floor(90_000)...), happening{rectype.OdometerRollover, 100, 2, 3, 5, ""}), []string{"00"}, []int64{80_000, 89_900, 90_000, 100_100, 110_000}, nil},
+		"a rollover a km below it":      {with(rows(floor(89_999)...), happening{rectype.OdometerRollover, 100, 2, 3, 5, ""}), []string{"04"}, []int64{80_000, 89_900, 89_999, 100, 10_000}, nil},
+		"a rollover too early":          {with(rows(swap...), happening{rectype.OdometerRollover, 100, 0, 3, 5, ""}), []string{"04"}, []int64{80_000, 89_900, 90_000, 10, 10_000}, nil},
+		"of six digits, too early":      {with(rows(turn...), happening{rectype.OdometerRollover, 100, 2, 3, 6, ""}), []string{"04"}, []int64{80_000, 99_500, 99_990, 100, 10_000}, nil},
 		"implied by five digits":        {created(rows(turn...), 0, number("odometer_digits", 5)), []string{"01"}, []int64{80_000, 99_500, 99_990, 100_100, 110_000}, nil},
 		"not by six":                    {created(rows(turn...), 0, number("odometer_digits", 6)), []string{"04"}, []int64{80_000, 99_500, 99_990, 100, 10_000}, nil},
 		"not far from the end":          {created(rows(swap[0], row{day: 100, value: 89_999}, row{day: 101, value: 100}), 0, number("odometer_digits", 5)), []string{"04"}, nil, nil},
@@ -139,7 +140,7 @@ func TestReplacementsAndRollovers(t *testing.T) {
 // An event is ignored if a decision found that it did not occur.
 func TestRejectedEventIsIgnored(t *testing.T) {
 	t.Parallel()
-	h := with(rows(series(50_000, 60_000, 10, 5_000)...), happening{replacedType, 200, 1, 2, 0, ""})
+	h := with(rows(series(50_000, 60_000, 10, 5_000)...), happening{rectype.OdometerReplaced, 200, 1, 2, 0, ""})
 	if j := judged(t, h); j.Result != NoJudgement {
 		t.Fatalf("%s", j.JSON())
 	}
@@ -179,7 +180,7 @@ func TestMileageSeparatesOdometers(t *testing.T) {
 				return row{day: 20, value: v, author: "garage"}
 			}
 			h := rows(line(c.before), line(c.after), row{day: 20, value: c.value, author: "inspector"})
-			for _, r := range judged(t, with(h, happening{replacedType, 20, 0, 1, 0, ""})).Readings {
+			for _, r := range judged(t, with(h, happening{rectype.OdometerReplaced, 20, 0, 1, 0, ""})).Readings {
 				if r.Hash == hashOf(2) && r.Segment != c.want {
 					t.Errorf("segment %d, want %d", r.Segment, c.want)
 				}
@@ -195,7 +196,7 @@ func TestTimeOfDaySeparatesOdometers(t *testing.T) {
 		row{day: 0, value: 70_000, author: "inspector"}, row{day: 20, at: "08:00", value: 70_100, author: "garage"},
 		row{day: 20, at: "16:00", value: 70_090, author: "garage2"}, row{day: 20, at: "17:00", value: 70_050, author: "inspector"},
 	)
-	e := happening{replacedType, 20, 1, 2, 0, ""}.entry(4)
+	e := happening{rectype.OdometerReplaced, 20, 1, 2, 0, ""}.entry(4)
 	e.Record.EventTime, e.Record.Precision = epoch.AddDate(0, 0, 20).Add(12*time.Hour), "minute"
 	h.Entries = append(h.Entries, e)
 	for _, r := range judged(t, h).Readings {
@@ -217,7 +218,7 @@ func TestDistanceAtLeast(t *testing.T) {
 		"but not one that is named":  {rows(series(50_000, 550_000, 60_000, 70_000)...), 70_000},
 		"and one that may be right":  {rows(series(50_000, 100_000, 60_000, 70_000)...), 100_000},
 		"a rollback, and what after": {rows(series(80_000, 90_000, 100_000, 40_000, 50_000, 60_000, 70_000)...), 130_000},
-		"a counter replaced unread":  {with(rows(row{value: 50_000}, row{day: 100, value: 150_000}, row{day: 200, value: 160_000}), happening{replacedType, 90, -1, 1, 0, ""}), 60_000},
+		"a counter replaced unread":  {with(rows(row{value: 50_000}, row{day: 100, value: 150_000}, row{day: 200, value: 160_000}), happening{rectype.OdometerReplaced, 90, -1, 1, 0, ""}), 60_000},
 		"in miles":                   {rows(row{value: 1_000, unit: "SMI"}), 1_609},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -242,7 +243,7 @@ func TestSegmentsMatchDirectComparison(t *testing.T) {
 		h := rows(rs...)
 		for range rapid.IntRange(1, 8).Draw(t, "events") {
 			one := rapid.IntRange(-1, len(rs)-1)
-			h = with(h, happening{replacedType, rapid.Int64Range(0, 12).Draw(t, "when"), one.Draw(t, "before"), one.Draw(t, "after"), 0, ""})
+			h = with(h, happening{rectype.OdometerReplaced, rapid.Int64Range(0, 12).Draw(t, "when"), one.Draw(t, "before"), one.Draw(t, "after"), 0, ""})
 		}
 		for i := range h.Entries {
 			zone := time.FixedZone("", 3600*rapid.SampledFrom([]int{-14, 0, 14}).Draw(t, "zone"))
@@ -278,7 +279,7 @@ func TestExcessiveOdometerEvents(t *testing.T) {
 	h := rows(row{value: 50_000}, row{day: 100, value: 51_000})
 	for i := range maxEventsPerDay + 5 {
 		h.Entries = append(h.Entries, row{day: 50, value: int64(50_000 + i)}.entry(len(h.Entries)))
-		h = with(h, happening{replacedType, 50, len(h.Entries) - 1, len(h.Entries) - 1, 0, ""})
+		h = with(h, happening{rectype.OdometerReplaced, 50, len(h.Entries) - 1, len(h.Entries) - 1, 0, ""})
 	}
 	last := 0
 	j := judged(t, h)

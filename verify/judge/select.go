@@ -1,12 +1,11 @@
 package judge
 
 import (
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/cases"
 )
-
-const readingType = "odometer.reading/1"
 
 // gather collects the history's readings as they were entered.
 func (q *inquiry) gather() {
@@ -16,9 +15,9 @@ func (q *inquiry) gather() {
 		switch {
 		case e.Record == nil:
 			q.withheld++
-		case e.Record.Type == "vehicle.created/1" && q.created == nil:
+		case e.Record.Type == rectype.VehicleCreated && q.created == nil:
 			q.created = e
-		case e.Record.Type == readingType:
+		case e.Record.Type == rectype.OdometerReading:
 			r := &point{Reading: Reading{Hash: e.Hash, Index: e.Index}, entry: e}
 			r.enter(&q.p, e.Record)
 			q.add(r)
@@ -161,7 +160,7 @@ func (q *inquiry) reattribute(e cases.Effect) {
 		return
 	}
 	rec, err := record.Open([]byte(e.Note))
-	if err != nil || rec.Type != readingType || q.byHash[e.Target] != nil {
+	if err != nil || rec.Type != rectype.OdometerReading || q.byHash[e.Target] != nil {
 		return
 	}
 	r := &point{Reading: Reading{Hash: e.Target, Index: e.Index}, how: cases.Reattributed}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -49,8 +51,9 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 			ws = append(ws, w)
 		}
 	}
-	if r.Type == readingType {
-		if v := r.Body.Get("value").Int; r.Body.Get("result").Str == "read" && (v == 0 || v == 1 || v == 999_999) {
+	if r.Type == rectype.OdometerReading {
+		reading := recbody.ReadingOf(r.Body)
+		if v := reading.Value; reading.Result == "read" && (v == 0 || v == 1 || v == 999_999) {
 			ws = append(ws, Warning{Code: WarnSentinel, Text: fmt.Sprintf("%d looks like a default, not like a mileage", v)})
 		}
 	}
@@ -63,7 +66,9 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 			ws = append(ws, Warning{Code: f.Code, Text: f.text(r.Body.Get("unit").Str)})
 		}
 	}
-	for _, c := range []struct{ typ, reason, code string }{{replacedType, "02", WarnReplacement}, {rolloverType, "01", WarnRollover}} {
+	for _, c := range []struct{ typ, reason, code string }{
+		{rectype.OdometerReplaced, "02", WarnReplacement}, {rectype.OdometerRollover, "01", WarnRollover},
+	} {
 		// Do not repeat a warning, unless this record documents a replacement that was previously only inferred.
 		alreadyReported := before.gives(c.reason) && before.unrecorded <= after.unrecorded
 		if r.Type == c.typ && after.gives(c.reason) && !alreadyReported {

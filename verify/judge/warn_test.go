@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -93,7 +94,7 @@ func TestWarningsOfEvents(t *testing.T) {
 	for _, c := range []struct {
 		h         *History
 		typ, want string
-	}{{h, replacedType, WarnReplacement}, {rows(rs...), replacedType, WarnReplacement}, {h, rolloverType, "rollover_implausible"}} {
+	}{{h, rectype.OdometerReplaced, WarnReplacement}, {rows(rs...), rectype.OdometerReplaced, WarnReplacement}, {h, rectype.OdometerRollover, "rollover_implausible"}} {
 		e := happening{c.typ, 200, 1, 2, 5, ""}.entry(0).Record
 		e.Captured, e.Hash = e.EventTime, [32]byte{0xbb}
 		var got []string

@@ -1,28 +1,35 @@
 package judge
 
 import (
+	"embed"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 )
 
 // This file holds the English descriptions of a judgement. Warnings, terminal output and reports all use them.
 // Reasons and break texts are sentences; the rest are phrases.
 
+//go:embed messages
+var messages embed.FS
+
+func init() { locale.Register(messages) }
+
+// english returns a message that the report also shows in other languages, or "" if there is none.
+func english(id string) string {
+	if !locale.Has(id) {
+		return ""
+	}
+	return locale.English.Text(id, nil)
+}
+
 // Mileage formats a distance in the given unit (KMT or SMI), such as "128,400 km".
 func Mileage(unit string, mm int64) string { return mileage(unit, In(unit, mm)) }
 
 func mileage(unit string, n int64) string {
-	name := " km"
-	if unit == "SMI" {
-		name = " mi"
-	}
-	if n < 0 {
-		return "-" + record.Thousands(-n) + name
-	}
-	return record.Thousands(n) + name
+	return locale.Distance{Value: n, Unit: unit}.Format(locale.English)
 }
 
 // Unit returns the unit (KMT or SMI) of the latest judged reading. It is the default unit for computed distances.
@@ -40,20 +47,8 @@ func (j *Judgement) Unit() string {
 	return newest.Effective.Unit
 }
 
-var reasons = map[string]string{
-	"00": "All judged readings are consistent with an odometer that never ran backwards.",
-	"01": "The odometer rolled over, or seems to have, and no other member read it shortly before.",
-	"02": "The odometer was replaced or repaired, and its final value was unreadable or not confirmed by another member.",
-	"04": "Some readings contradict others: no correctly working odometer could have produced them all.",
-	"05": "The vehicle was imported, and there are fewer than two readings since.",
-	"06": "Readings from at least two different days are needed for a comparison.",
-	"10": "A dispute about one of the readings is open.",
-	"12": "Records are withheld, and one of them could contradict the rest.",
-	"13": "A decision in force changed, excluded or added a reading; the history also shows the original entry.",
-}
-
 // ReasonText explains a reason code in one sentence. It returns "" for an unknown code.
-func ReasonText(code string) string { return reasons[code] }
+func ReasonText(code string) string { return english("judgement.reason." + code) }
 
 // Title returns a short description of the break.
 func (b *Break) Title() string {
@@ -155,57 +150,17 @@ func inDays(n int64) string {
 	return record.Thousands(n) + " days"
 }
 
-var errorDescriptions = map[string]string{
-	Transposed:   "two neighbouring digits were swapped",
-	UnitMixed:    "kilometres and miles were mixed up",
-	ExtraDigit:   "a digit too many was entered",
-	MissingDigit: "a digit was left out",
-	DigitTypo:    "a digit was mistyped",
-}
-
 // Slip describes the entry error that the suggestion would correct.
-func (s Suggestion) Slip() string { return errorDescriptions[s.Kind] }
+func (s Suggestion) Slip() string { return english("typo." + s.Kind) }
 
 // Text writes a suggestion: "128,400 km (a digit was left out)".
 func (s Suggestion) Text() string { return mileage(s.Unit, s.Value) + " (" + s.Slip() + ")" }
 
-var exclusions = map[string]string{
-	"not_actual":    "it was found not to be true",
-	"duplicate":     "it was entered twice",
-	"wrong_vehicle": "it is a reading of another car",
-}
-
 // ExclusionText explains why a decision excluded a reading.
-func ExclusionText(reason string) string {
-	if s := exclusions[reason]; s != "" {
-		return s
-	}
-	return strings.ReplaceAll(reason, "_", " ")
-}
-
-var flags = map[string]string{
-	"check_digit_bad":        "the VIN's check digit does not match, so the VIN may be mistyped",
-	"confirmed_by_decision":  "found to be the actual mileage by an arbitrator",
-	"corrected_after_report": "corrected after a report had been issued",
-	"duplicate":              "entered twice by the same author",
-	"estimate":               "an estimate, which is shown and never judged",
-	"future_dated":           "dated ahead of its entry",
-	"gap":                    "a long time without a reading",
-	"imported":               "an imported vehicle",
-	"jump":                   "an unusually large distance since the reading before",
-	"late":                   "entered late",
-	"rate_warned":            "a large distance in a short time, which the author was asked about and confirmed",
-	"rollover_implausible":   "a rollover of an odometer that was far from its maximum",
-	"rounded":                "a rounded figure",
-	"sentinel_confirmed":     "a figure that looks like a default, which the author was asked about and confirmed",
-	"static":                 "hardly any distance in a long time",
-	"thinned":                "so many readings that only a sample of each month was judged",
-	"unit_changed":           "a different unit from the previous reading",
-	"very_late":              "entered very late",
-}
+func ExclusionText(reason string) string { return locale.English.Code("exclusion", reason) }
 
 // FlagText describes a flag code in a phrase. It returns "" for an unknown code.
-func FlagText(code string) string { return flags[code] }
+func FlagText(code string) string { return english("flag." + code) }
 
 // Detail formats the flag's figures, with distances in unit (KMT or SMI). It returns "" if there are none.
 func (f *Flag) Detail(unit string) string {

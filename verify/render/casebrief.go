@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -178,7 +179,10 @@ func (b *Brief) amounts(c *cases.Status) string {
 				sealed++
 				continue
 			}
-			what := map[string]string{"warranty.claim/1": "claimed", "warranty.payment_requested/1": "asked for", "warranty.paid/1": "paid", "part.return/1": "credited"}[r.Type]
+			what := map[string]string{
+				rectype.WarrantyClaim: "claimed", rectype.WarrantyPaymentRequested: "asked for",
+				rectype.WarrantyPaid: "paid", rectype.PartReturn: "credited",
+			}[r.Type]
 			shown = append(shown, strings.TrimSpace(b.Openings[i].Value+" "+what))
 		}
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
-	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -67,14 +67,8 @@ func (u Unit) Far(j *judge.Judgement) Unit {
 
 // Of formats a record's mileage in the reader's unit. The argument mileage is the text that Describe returned.
 func (u Unit) Of(r *record.Record, mileage string) string {
-	if mileage == "" {
-		return ""
-	}
-	// An external document has its mileage in the field "reading".
-	for _, v := range []jcs.Value{r.Body, r.Body.Get("reading")} {
-		if value, unit := v.Get("value"), v.Get("unit"); value.Kind == jcs.Int && unit.Kind == jcs.String {
-			return u.Mileage(value.Int, unit.Str)
-		}
+	if reading := recbody.ReadingIn(r.Type, r.Body); mileage != "" && reading.HasValue {
+		return u.Mileage(reading.Value, reading.Unit)
 	}
 	return mileage
 }

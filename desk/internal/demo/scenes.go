@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 const (
@@ -20,13 +21,13 @@ func buildVehicles(w *world) {
 	}
 	for i, model := range models {
 		vin, annual := vin(i+1), 13_870+i*612
-		w.enter(maker, vehicleAge+20, "vehicle.created/1", vin, fmt.Sprintf(
+		w.enter(maker, vehicleAge+20, rectype.VehicleCreated, vin, fmt.Sprintf(
 			`{"make": "Renault", "model": %q, "model_year": %.4s, "first_registration": %[2]q, "imported": false}`,
 			model, day(-vehicleAge)))
 		for year, member := range []string{otherGarage, garage} {
 			daysAgo := vehicleAge - 345*(year+1)
 			reading := w.reading(member, daysAgo, vin, "service_in", annual*(year+1)+317*year)
-			w.enter(member, daysAgo, "service.visit/1", vin, fmt.Sprintf(`{"order_no": "OR-%d", "reading_in": %q,
+			w.enter(member, daysAgo, rectype.ServiceVisit, vin, fmt.Sprintf(`{"order_no": "OR-%d", "reading_in": %q,
 				"service_type": "maintenance", "odometer_work": false,
 				"lines": [{"correction": "Annual service", "op_code": "OIL", "pay": "customer", "work_type": "oil"}]}`,
 				1100+400*year+i, reading))
@@ -82,7 +83,7 @@ func openCases(w *world) {
 	history, err := w.desks[garage].Model.History(w.ctx, vin(clocked))
 	if w.check(err) {
 		dispute := history.Meaning.Cases[0].Case
-		w.enter(otherGarage, 0, "dispute.answered/1", vin(clocked),
+		w.enter(otherGarage, 0, rectype.DisputeAnswered, vin(clocked),
 			fmt.Sprintf(`{"case": %q, "prev": %[1]q, "position": "no_knowledge"}`, dispute))
 	}
 }

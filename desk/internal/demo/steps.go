@@ -20,6 +20,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/recording"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -177,6 +178,6 @@ func (w *world) sign(member string, at time.Time, recordType, vin, body string) 
 
 // reading enters a mileage in kilometres, and returns its leaf hash.
 func (w *world) reading(member string, daysAgo int, vin, purpose string, km int) string {
-	return w.enter(member, daysAgo, "odometer.reading/1", vin, fmt.Sprintf(
+	return w.enter(member, daysAgo, rectype.OdometerReading, vin, fmt.Sprintf(
 		`{"precision": "exact", "purpose": %q, "result": "read", "source": "visual", "unit": "KMT", "value": %d}`, purpose, km))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -173,7 +174,7 @@ func (l *Log) EnterAt(at time.Time, member, recordType, vin, body string) string
 // Reading submits an odometer reading in kilometres, and returns its leaf hash.
 func (l *Log) Reading(member, vin string, km int64, daysAgo int) string {
 	l.t.Helper()
-	return l.EnterAt(l.Now().AddDate(0, 0, -daysAgo), member, "odometer.reading/1", vin, fmt.Sprintf(
+	return l.EnterAt(l.Now().AddDate(0, 0, -daysAgo), member, rectype.OdometerReading, vin, fmt.Sprintf(
 		`{"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":%d}`, km))
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -35,7 +36,7 @@ func (p *Plan) Correction(e Entry, zone *time.Location) (string, error) {
 		return "", err
 	}
 	return p.config.text(record.Draft{
-		ID: id, Type: "correction.requested/1", Subjects: []string{record.VehicleSubject(string(d.VIN))},
+		ID: id, Type: rectype.CorrectionRequested, Subjects: []string{record.VehicleSubject(string(d.VIN))},
 		EventTime: record.FormatTime(now.In(zone)), Precision: "second",
 		Body: jcs.Make(
 			jcs.Field{Name: "claim", Value: claim},

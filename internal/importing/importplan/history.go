@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -56,18 +58,19 @@ func (h *history) add(own client.OwnRecord, member string) error {
 		Subjects: []string{record.VehicleSubject(own.Vehicle)}, EventTime: eventTime, Precision: own.Precision,
 	}})
 	switch own.Type {
-	case "odometer.reading/1":
+	case rectype.OdometerReading:
+		logged := recbody.ReadingOf(body)
 		r := &reading{
-			LoggedReading: LoggedReading{own.LeafHash, body.Get("value").Int, body.Get("unit").Str},
-			at:            at, purpose: body.Get("purpose").Str, source: body.Get("source").Str,
+			LoggedReading: LoggedReading{own.LeafHash, logged.Value, logged.Unit},
+			at:            at, purpose: logged.Purpose, source: logged.Source,
 		}
 		h.readings[own.ID], h.readings[own.LeafHash], h.byValue[r.Value] = r, r, r
 		h.byDay[at.day()] = append(h.byDay[at.day()], r)
-	case "service.visit/1":
+	case rectype.ServiceVisit:
 		number := normaliseNumber(body.Get("order_no").Str)
 		h.visits[number] = append(h.visits[number], newVisit(own.ID, at, body))
 		h.visitIDs[own.ID] = true
-	case "correction.requested/1":
+	case rectype.CorrectionRequested:
 		h.claims[body.Get("target").Str] = body.Get("claim")
 	}
 	class, _, _ := strings.Cut(own.Type, ".")

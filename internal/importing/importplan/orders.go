@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -39,18 +40,17 @@ type loggedLine struct {
 }
 
 func newVisit(id string, completed moment, body jcs.Value) *visit {
-	v := &visit{completed: completed, serviceType: body.Get("service_type").Str, reading: body.Get("reading_in").Str}
-	for _, l := range body.Get("lines").List {
-		line := importer.Line{
-			ID: id, WorkType: l.Get("work_type").Str, Pay: l.Get("pay").Str, OpCode: l.Get("op_code").Str, Hours100: -1,
+	logged := recbody.VisitOf(body)
+	v := &visit{completed: completed, serviceType: logged.ServiceType, reading: logged.ReadingIn}
+	for _, l := range recbody.LinesOf(body) {
+		line := importer.Line{ID: id, WorkType: l.WorkType, Pay: l.Pay, OpCode: l.OpCode, Hours100: -1}
+		if len(l.PartNumbers) > 0 {
+			line.PartNo = l.PartNumbers[0]
 		}
-		if parts := l.Get("parts").List; len(parts) > 0 {
-			line.PartNo = parts[0].Get("no").Str
+		if l.HasHours {
+			line.Hours100 = l.Hours100
 		}
-		if l.Has("hours_100") {
-			line.Hours100 = l.Get("hours_100").Int
-		}
-		v.lines = append(v.lines, &loggedLine{Line: line, visit: v, commitment: l.Get(importer.CostField).Str})
+		v.lines = append(v.lines, &loggedLine{Line: line, visit: v, commitment: l.Cost})
 		id = ""
 	}
 	return v

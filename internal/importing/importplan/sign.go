@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
@@ -190,7 +191,7 @@ func (c *Config) sign(d record.Draft, attachments []record.Attachment) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	if d.Type != "odometer.reading/1" || len(attachments) > 0 || c.Author.Key.Name() != c.Author.Member {
+	if d.Type != rectype.OdometerReading || len(attachments) > 0 || c.Author.Key.Name() != c.Author.Member {
 		return record.Sign(text, c.Author.Key)
 	}
 	// The text is already validated, and a plain reading signed by its author passes the other checks of record.Sign.

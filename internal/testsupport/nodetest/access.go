@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -25,7 +26,7 @@ func (c *Harness) GrantBy(member, vin string, grantee jcs.Field, expires time.Ti
 	Must(c.T, err)
 	d := c.Draft(vin)
 	d.Author = member
-	d.Type, d.Subjects = "access.granted/1", []string{"access/" + vin}
+	d.Type, d.Subjects = rectype.AccessGranted, []string{"access/" + vin}
 	d.Body = jcs.Make(
 		jcs.Field{Name: "basis", Value: jcs.Text("ownership_papers")}, jcs.Field{Name: "expires", Value: jcs.Text(record.FormatUTC(expires))},
 		jcs.Field{Name: "grantee", Value: jcs.Make(grantee)}, jcs.Field{Name: "purpose", Value: jcs.Text("sale")},
@@ -49,7 +50,7 @@ func (c *Harness) GrantUses(vin string) (n int) {
 	size, _ := c.WaitAgreed()
 	c.WaitPublished(&client.SubmitAnswer{Size: size})
 	for _, e := range c.accessHistory("leeds", vin) {
-		if e.Type == "access.used/1" {
+		if e.Type == rectype.AccessUsed {
 			n++
 		}
 	}
@@ -85,7 +86,7 @@ func (c *Harness) accessHistory(id, vin string) (records []*record.Record) {
 func (c *Harness) Readers(id, car string) []string {
 	var all []string
 	for _, r := range c.accessHistory(id, car) {
-		if r.Type == "access.read/1" {
+		if r.Type == rectype.AccessRead {
 			all = append(all, r.Body.Get("member").Str+" "+r.Body.Get("right").Str)
 		}
 	}

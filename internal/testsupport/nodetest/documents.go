@@ -11,13 +11,14 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
 // Erase submits an erasure of a document on behalf of the document's author.
 func (c *Harness) Erase(p *Document) {
 	c.T.Helper()
-	c.Enter(Dealer, "document.erased/1", "vehicle/"+p.VIN,
+	c.Enter(Dealer, rectype.DocumentErased, "vehicle/"+p.VIN,
 		JSONBody(c.T, `{"basis":"request","digest":%q,"record":%q}`, p.Digest, p.Leaf))
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -31,7 +32,7 @@ func (b *Board) Join(id string) {
 	b.Cluster.Cluster.Nodes = append(b.Cluster.Cluster.Nodes, cluster.NodeConfig{ID: id, Member: Dealer, Address: address})
 	n, pops := b.NewKeys(id, n, b.Cluster.Cluster.KeyPath)
 	b.Registered[id] = n
-	b.Decide("node.added/1", n.With("pop", pops))
+	b.Decide(rectype.NodeAdded, n.With("pop", pops))
 }
 
 // ChangeMember submits a record about a member and waits until all nodes have applied it. The record is signed by
@@ -102,7 +103,7 @@ func (c *Harness) VoteLater(err error, change, id string) {
 func (b *Board) Remove(id string) {
 	b.T.Helper()
 	delete(b.Registered, id)
-	b.Decide("node.removed/1", Removal(id))
+	b.Decide(rectype.NodeRemoved, Removal(id))
 }
 
 func Removal(id string) jcs.Value {
@@ -228,7 +229,7 @@ func (b *Board) RotateKeys(id string) {
 	b.T.Helper()
 	n, pops := b.NewKeys(id, b.Registered[id], b.Cluster.Cluster.NextKeyPath)
 	b.Registered[id] = n
-	b.Decide("node.changed/1", n.With("pop", pops))
+	b.Decide(rectype.NodeChanged, n.With("pop", pops))
 	if b.Nodes[id] == nil {
 		return
 	}

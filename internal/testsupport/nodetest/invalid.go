@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -61,7 +62,7 @@ func (c *Harness) BadRecords() []Request {
 	insurer, err := c.Signer("insurer.example/mutual")
 	Must(c.T, err)
 	created := c.Draft(VIN(1))
-	created.Author, created.Type, created.Body = "insurer.example/mutual", "vehicle.created/1", CreatedBody()
+	created.Author, created.Type, created.Body = "insurer.example/mutual", rectype.VehicleCreated, CreatedBody()
 	text, err := c.Draft(VIN(1)).Text()
 	Must(c.T, err)
 	var out []Request
@@ -82,7 +83,7 @@ func (c *Harness) BadRecords() []Request {
 		{"an unknown field in the body", c.altered(`"unit":"KMT"`, `"surprise":1,"unit":"KMT"`), "field"},
 		{"a number given as a string", c.altered("50000", `"50000"`), "field"},
 		{"a negative odometer", c.altered("50000", "-50000"), "field"},
-		{"an unknown type", c.altered("odometer.reading/1", "odometer.reading/2"), "unknown_type"},
+		{"an unknown type", c.altered(rectype.OdometerReading, "odometer.reading/2"), "unknown_type"},
 		{"an event in the future", c.Sign(future), "future"},
 		{"signed tomorrow", c.Sign(captured), "future"},
 		{"another log's record", c.Sign(origin), "origin"},

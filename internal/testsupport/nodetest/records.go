@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -36,7 +37,7 @@ func (c *Harness) CaseRecord(member, typ, vin string, fields ...jcs.Field) []byt
 // CorrectionRequest returns a signed request to correct a reading.
 func (c *Harness) CorrectionRequest(member, vin string, reading []byte, value int64) []byte {
 	c.T.Helper()
-	return c.CaseRecord(member, "correction.requested/1", vin,
+	return c.CaseRecord(member, rectype.CorrectionRequested, vin,
 		jcs.Field{Name: "claim", Value: jcs.Make(jcs.Field{Name: "value", Value: jcs.Number(value)})}, jcs.Field{Name: "field", Value: jcs.Text("value")},
 		jcs.Field{Name: "for", Value: jcs.Text("owner")}, jcs.Field{Name: "noticed_by", Value: jcs.Text("owner")},
 		jcs.Field{Name: "reason", Value: jcs.Text("digit_typo")}, jcs.Field{Name: "target", Value: jcs.Text(leafOf(c.T, reading))})
@@ -84,7 +85,7 @@ func (c *Harness) Draft(vin string) record.Draft {
 	id, err := record.NewUUIDv7(time.Now(), rand.Reader)
 	Must(c.T, err)
 	return record.Draft{
-		Author: Dealer, Origin: c.Origin, ID: id, Type: "odometer.reading/1", Subjects: []string{record.VehicleSubject(vin)},
+		Author: Dealer, Origin: c.Origin, ID: id, Type: rectype.OdometerReading, Subjects: []string{record.VehicleSubject(vin)},
 		Captured: record.FormatUTC(time.Now()), EventTime: record.FormatUTC(time.Now().Add(-time.Hour)), Precision: "second",
 		Body: Odometer(50_000),
 	}
@@ -154,7 +155,7 @@ func (c *Harness) Visits(vin, reading string, n int) [][]byte {
 	notes := make([][]byte, n)
 	for i := range notes {
 		d := c.Draft(vin)
-		d.Type = "service.visit/1"
+		d.Type = rectype.ServiceVisit
 		d.Body = jcs.Make(
 			jcs.Field{Name: "lines", Value: jcs.Array(lines...)}, jcs.Field{Name: "odometer_work", Value: jcs.Boolean(false)},
 			jcs.Field{Name: "order_no", Value: jcs.Text("A-1")}, jcs.Field{Name: "reading_in", Value: jcs.Text(reading)},

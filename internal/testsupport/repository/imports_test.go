@@ -21,7 +21,7 @@ var layers = order{
 	{"node", "internal/importing"},
 	{"log"},
 	{"verify"},
-	{"record"},
+	{"record", "internal/recbody"}, // recbody reads record/jcs values, and is not public
 	{"internal"},
 	{"certs"},
 }

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -42,11 +43,11 @@ func (a *Adversary) Move(h *History) {
 		if a.Rand.IntN(3) > 0 {
 			body = body.With("before_ref", jcs.Text(read()))
 		}
-		h.Add(author, day, "odometer.replaced/1", body.With("after_ref", jcs.Text(read(text("purpose", "after_replacement")))))
+		h.Add(author, day, rectype.OdometerReplaced, body.With("after_ref", jcs.Text(read(text("purpose", "after_replacement")))))
 	case 1, 2: // an event between two readings by others
 		a.explain(h, author, day, pick(a.Rand, targets), target)
 	case 3:
-		h.Add(author, day, "vehicle.created/1", jcs.Make().
+		h.Add(author, day, rectype.VehicleCreated, jcs.Make().
 			With("model_year", jcs.Number(pick(a.Rand, []int64{1974, int64(h.Now.Year())}))).
 			With("odometer_digits", jcs.Number(pick(a.Rand, []int64{5, 6}))).
 			With("odometer_unit", jcs.Text(pick(a.Rand, []string{"KMT", "SMI"}))))
@@ -75,9 +76,9 @@ func (a *Adversary) explain(h *History, author string, day time.Time, before, af
 	}
 	body := jcs.Make().With("before_ref", jcs.Text(verify.Hex(before.Hash))).With("after_ref", jcs.Text(verify.Hex(after.Hash)))
 	if a.Rand.IntN(2) == 0 {
-		h.Add(author, day, "odometer.replaced/1", body)
+		h.Add(author, day, rectype.OdometerReplaced, body)
 	} else {
-		h.Add(author, day, "odometer.rollover/1", body.With("digits", jcs.Number(5+a.Rand.Int64N(2))))
+		h.Add(author, day, rectype.OdometerRollover, body.With("digits", jcs.Number(5+a.Rand.Int64N(2))))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -58,7 +59,7 @@ func (h *History) logged() []verify.Result {
 // readingsByOthers returns the readings with a value that none of the given members wrote.
 func (h *History) readingsByOthers(members []string) []verify.Result {
 	return slices.DeleteFunc(h.logged(), func(e verify.Result) bool {
-		return e.Record.Type != "odometer.reading/1" || !e.Record.Body.Has("value") || slices.Contains(members, e.Record.Author)
+		return e.Record.Type != rectype.OdometerReading || !e.Record.Body.Has("value") || slices.Contains(members, e.Record.Author)
 	})
 }
 
@@ -92,7 +93,7 @@ func (h *History) Read(author string, day time.Time, value int64, unit string, f
 	for _, f := range fields {
 		body = body.With(f.Name, f.Value)
 	}
-	return h.Add(author, day, "odometer.reading/1", body)
+	return h.Add(author, day, rectype.OdometerReading, body)
 }
 
 // Report returns the report that a verifier would produce for the history.

@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/certs/durable"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -133,7 +134,7 @@ func holdFor(p *record.Proposed, g *verify.Governance, now time.Time) (hold, err
 		return hold{}, fault.New("too_old", "", "the decision was drafted over a week ago").WithHint("draft it again")
 	}
 	if len(p.Sigs) >= g.Threshold {
-		h.Suspends, h.Revokes = r.Type == "member.suspended/1", r.Body.Get("key_id").Str
+		h.Suspends, h.Revokes = r.Type == rectype.MemberSuspended, r.Body.Get("key_id").Str
 	}
 	return h, nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -23,7 +24,7 @@ const (
 func CheckRecord(r *record.Record, a *verify.Authority) error {
 	previous := r.Body.Get("prev").Str
 	switch r.Type {
-	case "node.added/1", "node.changed/1":
+	case rectype.NodeAdded, rectype.NodeChanged:
 		g := a.Governance
 		if g == nil || !r.Body.Has("policy") || len(g.Policies) < maxPolicies {
 			return nil
@@ -33,7 +34,7 @@ func CheckRecord(r *record.Record, a *verify.Authority) error {
 				fmt.Sprintf("the log has reached the limit of %d trust policies, which every proof file carries", maxPolicies)).
 				WithHint("bootstrap a new log and close this one; see docs/guides/operator/sizing.md")
 		}
-	case "key.added/1":
+	case rectype.KeyAdded:
 		if m := a.Members[r.Body.Get("name").Str]; m != nil && previous == m.Last && len(m.Keys) >= maxMemberKeys {
 			return fault.New("too_large", "body.key",
 				fmt.Sprintf("%s has reached the limit of %d keys, including revoked keys", m.Name, maxMemberKeys)).

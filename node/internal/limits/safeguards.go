@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -22,12 +23,12 @@ type safeguard struct {
 }
 
 var safeguards = []safeguard{
-	{typ: "access.read/1", writer: record.WriterNode, consequence: "reads cannot be logged"},
-	{typ: "access.used/1", writer: record.WriterNode, consequence: "grants cannot be used"},
-	{typ: "document.erased/1", writer: record.WriterAny, consequence: "documents cannot be erased"},
-	{typ: "personal.erased/1", writer: record.WriterAny, consequence: "personal data cannot be erased"},
-	{typ: "access.revoked/1", undoes: "access.granted/1", consequence: "grants cannot be revoked"},
-	{typ: "hold.released/1", undoes: "hold.placed/1", consequence: "a hold blocks erasure permanently"},
+	{typ: rectype.AccessRead, writer: record.WriterNode, consequence: "reads cannot be logged"},
+	{typ: rectype.AccessUsed, writer: record.WriterNode, consequence: "grants cannot be used"},
+	{typ: rectype.DocumentErased, writer: record.WriterAny, consequence: "documents cannot be erased"},
+	{typ: rectype.PersonalErased, writer: record.WriterAny, consequence: "personal data cannot be erased"},
+	{typ: rectype.AccessRevoked, undoes: rectype.AccessGranted, consequence: "grants cannot be revoked"},
+	{typ: rectype.HoldReleased, undoes: rectype.HoldPlaced, consequence: "a hold blocks erasure permanently"},
 }
 
 func (s safeguard) check(rules *verify.Rules) error {

@@ -11,15 +11,13 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 )
 
-const (
-	nodeAdded     = "node.added/1"
-	statusTimeout = 3 * time.Second // time allowed for a node to show that it is running
-)
+const statusTimeout = 3 * time.Second // time allowed for a node to show that it is running
 
 // Connect returns a client for the node that has the given address and TLS key.
 type Connect func(address, pin string) *client.Client
@@ -38,17 +36,17 @@ func CheckChange(ctx context.Context, r *record.Record, current []*verify.Policy
 	}
 	id := r.Body.Get("id").Str
 	next, err := verify.ParsePolicy([]byte(verify.PolicyText(r)))
-	if err != nil || next.Text() == current[len(current)-1].Text() || r.Type == nodeAdded && nodes[id] != nil {
+	if err != nil || next.Text() == current[len(current)-1].Text() || r.Type == rectype.NodeAdded && nodes[id] != nil {
 		return nil // the policy is unchanged, the change is on the log, or the state machine rejects the record
 	}
 	away := unavailable(ctx, nodes)
-	if r.Type != "node.removed/1" {
+	if r.Type != rectype.NodeRemoved {
 		away = slices.DeleteFunc(away, func(other string) bool { return other == id })
 	}
 	if err := checkCosigners(r, current, next, away); err != nil {
 		return err
 	}
-	if r.Type != nodeAdded || connect == nil || checkCosigners(r, nil, next, append(away, id)) == nil {
+	if r.Type != rectype.NodeAdded || connect == nil || checkCosigners(r, nil, next, append(away, id)) == nil {
 		return nil
 	}
 	added := connect(r.Body.Get("address").Str, r.Body.Get("tls_key").Str)
@@ -97,7 +95,7 @@ func CheckChangeVia(ctx context.Context, r *record.Record, node *client.Client) 
 // CheckAddition runs CheckChangeVia if a record adds a node. A client calls it before submitting the record, so that it
 // can wait for the new node, and because a leader of a previous version does not make the check.
 func CheckAddition(ctx context.Context, r *record.Record, node *client.Client) error {
-	if r.Type != nodeAdded {
+	if r.Type != rectype.NodeAdded {
 		return nil
 	}
 	return CheckChangeVia(ctx, r, node)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -176,9 +177,9 @@ func (reg *Registry) MissingGenesisRecords() (missing []*record.Record) {
 		for _, r := range reg.cfg.Founding.Records {
 			var logged bool
 			switch r.Type {
-			case "log.genesis/1":
+			case rectype.LogGenesis:
 				logged = a.Arrived()
-			case "node.added/1":
+			case rectype.NodeAdded:
 				logged = wasRegistered(a, r.Body.Get("id").Str)
 			default:
 				logged = a.Members[r.Body.Get("name").Str] != nil

@@ -6,8 +6,10 @@ import (
 	"sort"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/cases"
-	"github.com/milepost-log/milepost/verify/internal/typo"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -38,14 +40,15 @@ func (v *View) Document() *Conflict {
 	var checked, unchecked *Conflict
 	for _, e := range v.entries {
 		body := e.Record.Body
-		if e.Record.Type != "evidence.external/1" {
+		if e.Record.Type != rectype.EvidenceExternal {
 			continue
 		}
 		issued, err := time.Parse(time.DateOnly, body.Get("issued").Str)
 		if err != nil {
 			continue
 		}
-		value := judge.Value{Value: body.Get("reading").Get("value").Int, Unit: body.Get("reading").Get("unit").Str}
+		quoted := recbody.ReadingIn(e.Record.Type, body)
+		value := judge.Value{Value: quoted.Value, Unit: quoted.Unit}
 		if body.Get("trust").Str == "document_seen" {
 			checked = v.worse(checked, value, Day(issued))
 		} else {
@@ -111,8 +114,8 @@ func (v *View) SelfCorrection() *Point {
 // is. An original value that the vehicle cannot have reached also counts as mistyped, unless a control unit agrees
 // with it.
 func (v *View) evidentTypo(p Point) bool {
-	candidates := typo.Candidates(p.Entered.Value, p.Entered.Unit)
-	i := slices.IndexFunc(candidates, func(c typo.Candidate) bool {
+	candidates := scalar.Typos(p.Entered.Value, p.Entered.Unit)
+	i := slices.IndexFunc(candidates, func(c scalar.Typo) bool {
 		return c.Value == p.Effective.Value && c.Unit == p.Effective.Unit
 	})
 	if i < 0 {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/milepost-log/milepost/verify/internal/typo"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -27,9 +27,9 @@ const (
 type Anomaly struct {
 	Step
 	Cause    Cause
-	Suspect  Point           // the wrong reading, for EntryError and UnitMixed
-	Intended *typo.Candidate // probable true value of Suspect; nil if no single typing error explains it
-	Expired  bool            // the anomaly is small, and years of higher readings have followed
+	Suspect  Point        // the wrong reading, for EntryError and UnitMixed
+	Intended *scalar.Typo // probable true value of Suspect; nil if no single typing error explains it
+	Expired  bool         // the anomaly is small, and years of higher readings have followed
 	// OnDashboard is true if only the buyer's dashboard shows that Suspect is an entry error.
 	OnDashboard bool
 }
@@ -128,7 +128,7 @@ func (w *walk) unitMixed(x *Anomaly) bool {
 		return false
 	}
 	x.Suspect = wrong[0]
-	x.Intended = &typo.Candidate{Kind: typo.UnitMixed, Value: wrong[0].Effective.Value, Unit: unit}
+	x.Intended = &scalar.Typo{Kind: scalar.UnitMixed, Value: wrong[0].Effective.Value, Unit: unit}
 	for i := range wrong {
 		p := &wrong[i]
 		p.Distance += p.Effective.Value*judge.Length(unit) - p.Displayed()
@@ -233,7 +233,7 @@ func (v *View) explainRemainingBreaks() {
 			x.Cause, suspects = Small, nil
 		} else if s := v.suggestions(b); len(s) > 0 {
 			x.Cause, x.Suspect = EntryError, v.points[s[0].Record]
-			x.Intended = &typo.Candidate{Kind: s[0].Kind, Value: s[0].Value, Unit: s[0].Unit}
+			x.Intended = &scalar.Typo{Kind: s[0].Kind, Value: s[0].Value, Unit: s[0].Unit}
 		}
 		for _, hash := range suspects {
 			v.suspect[hash] = true

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/milepost-log/milepost/verify/internal/typo"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -128,17 +128,17 @@ func (o *outlier) deviation() int64 {
 
 // intended returns the value that the author most likely meant, or nil. The value must differ from the entered value
 // by one typing error and be consistent with the other readings.
-func (o *outlier) intended() *typo.Candidate {
+func (o *outlier) intended() *scalar.Typo {
 	p := o.wrong[0]
 	expected, low, high := o.expected()
-	distance := func(c typo.Candidate) int64 { return p.Distance - p.Displayed() + c.Value*judge.Length(c.Unit) }
-	fitting := slices.DeleteFunc(typo.Candidates(p.Effective.Value, p.Unit), func(c typo.Candidate) bool {
+	distance := func(c scalar.Typo) int64 { return p.Distance - p.Displayed() + c.Value*judge.Length(c.Unit) }
+	fitting := slices.DeleteFunc(scalar.Typos(p.Effective.Value, p.Unit), func(c scalar.Typo) bool {
 		return c.Guessed || distance(c) < low || distance(c) > high || !o.enclosed() && !distinctive(p, c)
 	})
 	if len(fitting) == 0 {
 		return nil
 	}
-	best := slices.MinFunc(fitting, func(a, b typo.Candidate) int {
+	best := slices.MinFunc(fitting, func(a, b scalar.Typo) int {
 		return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(abs(distance(a)-expected), abs(distance(b)-expected)))
 	})
 	return &best
@@ -147,14 +147,14 @@ func (o *outlier) intended() *typo.Candidate {
 // distinctive reports whether a typing error is unlikely to be confused with a rollback. This is true of swapped
 // digits and of values that are wrong by an order of magnitude. It is not true of a single changed digit, because a
 // rollback by a round amount has the same effect.
-func distinctive(p Point, c typo.Candidate) bool {
-	return c.Kind == typo.Transposed || c.Value >= magnitude*p.Effective.Value || p.Effective.Value >= magnitude*c.Value
+func distinctive(p Point, c scalar.Typo) bool {
+	return c.Kind == scalar.Transposed || c.Value >= magnitude*p.Effective.Value || p.Effective.Value >= magnitude*c.Value
 }
 
 // plausible reports whether an entry error explains the decrease better than a rollback. With a rollback, the pace
 // is normal before and after the decrease, but too slow when measured across it. With an entry error, the pace looks
 // normal only when the wrong reading is skipped.
-func (o *outlier) plausible(intended *typo.Candidate) bool {
+func (o *outlier) plausible(intended *scalar.Typo) bool {
 	p := o.wrong[0]
 	if !o.enclosed() {
 		return intended != nil && o.paceKnown && !o.lowAtSale()

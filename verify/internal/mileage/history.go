@@ -5,13 +5,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/judge"
 )
-
-const createdType = "vehicle.created/1"
 
 // entry is a visible record of the vehicle.
 type entry struct {
@@ -99,9 +98,9 @@ func (h *history) exempt(hash, author string) bool {
 
 func isTrade(r *record.Record) bool {
 	switch r.Type {
-	case "vehicle.sold/1", "odometer.disclosure/1":
+	case rectype.VehicleSold, rectype.OdometerDisclosure:
 		return true
-	case "ownership.changed/1":
+	case rectype.OwnershipChanged:
 		return r.Body.Get("kind").Str == "sale"
 	}
 	return slices.Contains([]string{"sale", "purchase"}, r.Body.Get("purpose").Str)
@@ -113,7 +112,7 @@ func isEvent(r *record.Record) bool {
 	if r.Def == nil {
 		return strings.HasPrefix(r.Type, "odometer.") && !strings.HasPrefix(r.Type, "odometer.reading/")
 	}
-	return r.Type == "odometer.replaced/1" || r.Type == "odometer.rollover/1"
+	return r.Type == rectype.OdometerReplaced || r.Type == rectype.OdometerRollover
 }
 
 // readings returns the readings of a judgement by leaf hash.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -23,7 +24,7 @@ type LateRecord struct {
 }
 
 // DescribesVehicle reports whether the record holds the vehicle's particulars, as opposed to a mileage.
-func (r *LateRecord) DescribesVehicle() bool { return r.Record.Type == createdType }
+func (r *LateRecord) DescribesVehicle() bool { return r.Record.Type == rectype.VehicleCreated }
 
 // RestartsOdometer reports whether the record is a replacement or a rollover.
 func (r *LateRecord) RestartsOdometer() bool { return isEvent(r.Record) }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -112,7 +113,7 @@ func (v *View) describeVehicle() {
 		v.usualUnit = "SMI"
 	}
 	for _, e := range v.entries {
-		if e.Record.Type != createdType {
+		if e.Record.Type != rectype.VehicleCreated {
 			continue
 		}
 		body := e.Record.Body

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -66,7 +67,7 @@ func (s sample) read(dir string) (all []*simulate.History, err error) {
 		if row[0] != vehicle {
 			vehicle, all = row[0], append(all, &simulate.History{})
 			if row[4] != "" {
-				all[len(all)-1].Add("maker", day, "vehicle.created/1", jcs.Make().With("first_registration", jcs.Text(row[4])))
+				all[len(all)-1].Add("maker", day, rectype.VehicleCreated, jcs.Make().With("first_registration", jcs.Text(row[4])))
 			}
 		}
 		h := all[len(all)-1]

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -39,7 +40,7 @@ func (r entered) entry(i int) judge.Entry {
 	return judge.Entry{
 		Index: uint64(i), Time: r.day.Add(12 * time.Hour).UnixMilli(), Hash: name(i),
 		Record: &record.Record{
-			Type: "odometer.reading/1", Author: "garage.example", EventTime: r.day, Precision: "date",
+			Type: rectype.OdometerReading, Author: "garage.example", EventTime: r.day, Precision: "date",
 			Body: jcs.Make(
 				jcs.Field{Name: "precision", Value: jcs.Text("exact")}, jcs.Field{Name: "purpose", Value: jcs.Text("periodic")},
 				jcs.Field{Name: "result", Value: jcs.Text("read")}, jcs.Field{Name: "source", Value: jcs.Text("visual")},

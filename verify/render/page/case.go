@@ -10,6 +10,8 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -88,7 +90,7 @@ func newCasePage(r *reporter, v *view, c *cases.Status) *casePage {
 		p.Said = append(p.Said, statementOf(r, e, c))
 	}
 	if c.Kind == "warranty" {
-		for i, line := range opening.Get("lines").List {
+		for i, line := range recbody.LinesOf(opening) {
 			p.Lines = append(p.Lines, lineOf(r, i, line, entries[1:]))
 		}
 	}
@@ -102,8 +104,7 @@ func moment(r *reporter, ms int64, c *cases.Status) string {
 		name = "UTC"
 	}
 	t := time.UnixMilli(ms).In(zone)
-	weekday := strings.Fields(r.T("report.weekdays"))[t.Weekday()]
-	return r.Remarked(locale.List(weekday, locale.Date(t).Format(r.Language), t.Format("15:04")), name)
+	return r.Remarked(locale.List(r.Weekday(t), locale.Date(t).Format(r.Language), t.Format("15:04")), name)
 }
 
 func deadlineOf(r *reporter, t *cases.ClockStatus, c *cases.Status) deadline {
@@ -145,9 +146,8 @@ func statementOf(r *reporter, e *entry, c *cases.Status) statementView {
 }
 
 // lineOf describes a line of a claim, with the latest assessment and decision among the claim's later records.
-func lineOf(r *reporter, index int, line jcs.Value, later []*entry) lineView {
-	what := r.Clauses(r.Code("code", line.Get("work_type").Str),
-		line.Get("complaint").Str, line.Get("cause").Str, line.Get("correction").Str)
+func lineOf(r *reporter, index int, line recbody.Line, later []*entry) lineView {
+	what := r.Clauses(r.Code("code", line.WorkType), line.Complaint, line.Cause, line.Correction)
 	v := lineView{No: strconv.Itoa(index + 1), What: sentence(what), Assessed: "–"}
 	var decision string // message ID
 	for _, e := range later {
@@ -165,7 +165,7 @@ func lineOf(r *reporter, index int, line jcs.Value, later []*entry) lineView {
 			decision = "dossier.paid"
 		case own.Has("ok"), status == "refused":
 			decision = "dossier.not_paid"
-		case e.rec.Type == "warranty.appeal_decided/1" && decision != "dossier.paid":
+		case e.rec.Type == rectype.WarrantyAppealDecided && decision != "dossier.paid":
 			decision = "dossier.appeal." + body.Get("outcome").Str
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/internal/words"
@@ -155,14 +156,11 @@ func (e *entry) addFacts(r *reporter, logged string) {
 // mileageOf formats the reading that a record contains or quotes in the reader's unit, adding the original if it was
 // converted. It returns "" if there is none.
 func mileageOf(r *reporter, rec *record.Record) string {
-	reading := rec.Body
-	if rec.Type != "odometer.reading/1" {
-		reading = reading.Get("reading")
-	}
-	if rec.Def == nil || !reading.Has("value") {
+	reading := recbody.ReadingIn(rec.Type, rec.Body)
+	if rec.Def == nil || !reading.HasValue {
 		return ""
 	}
-	value, unit := reading.Get("value").Int, reading.Get("unit").Str
+	value, unit := reading.Value, reading.Unit
 	mileage, entered := r.Mileage(value, unit), locale.Distance{Value: value, Unit: unit}.Format(r.Language)
 	return cmp.Or(r.When(mileage != entered, "table.converted", "mileage", mileage, "entered", entered), mileage)
 }

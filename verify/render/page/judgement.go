@@ -66,9 +66,7 @@ func judgementOf(r *reporter) *judgement {
 
 func reasonsOf(r *reporter, o *judge.Outcome) (reasons []string) {
 	for _, code := range o.Reasons {
-		id := "judgement.reason." + code
-		text := cmp.Or(r.When(locale.Has(id), id), judge.ReasonText(code))
-		reasons = append(reasons, r.T("judgement.reason", "code", code, "text", text))
+		reasons = append(reasons, r.T("judgement.reason", "code", code, "text", r.Code("judgement.reason", code)))
 	}
 	return reasons
 }
@@ -165,8 +163,7 @@ func flagsOf(r *reporter, flags []judge.Flag) (sentences []string) {
 		}
 	}
 	for _, code := range slices.Sorted(maps.Keys(places)) {
-		text := cmp.Or(r.When(locale.Has("flag."+code), "flag."+code), judge.FlagText(code))
-		sentences = append(sentences, sentence(r.Labelled(text, locale.List(places[code]...))))
+		sentences = append(sentences, sentence(r.Labelled(r.Code("flag", code), locale.List(places[code]...))))
 	}
 	return sentences
 }

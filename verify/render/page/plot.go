@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/internal/words"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -274,7 +275,7 @@ func (p *plot) lines(s scale, dots []dot) {
 
 func (p *plot) splits(r *reporter, s scale) {
 	for _, e := range r.entries {
-		if e.rec == nil || e.rec.Type != "odometer.replaced/1" && e.rec.Type != "odometer.rollover/1" {
+		if e.rec == nil || e.rec.Type != rectype.OdometerReplaced && e.rec.Type != rectype.OdometerRollover {
 			continue
 		}
 		x := s.x(dayOf(record.FormatTime(e.rec.EventTime), s.from))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -178,7 +179,7 @@ func scopeOf(r *reporter) string {
 func vehicleOf(r *reporter) (vehicle facts) {
 	var created jcs.Value
 	for _, e := range r.entries {
-		if e.rec != nil && e.rec.Type == "vehicle.created/1" && e.res.Subject == r.report.Subject {
+		if e.rec != nil && e.rec.Type == rectype.VehicleCreated && e.res.Subject == r.report.Subject {
 			created = e.rec.Body
 			break
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -55,7 +56,7 @@ func (a *Agenda) Add(opt proposal.Options) error {
 		return err
 	}
 	// The log does not check that a node's operator is a member, so check it here.
-	if operator := p.Record.Body.Get("member").Str; opt.Type.Name == "node.added/1" && a.state.Authority.Members[operator] == nil {
+	if operator := p.Record.Body.Get("member").Str; opt.Type.Name == rectype.NodeAdded && a.state.Authority.Members[operator] == nil {
 		return fault.New("no_member", p.Record.Body.Get("id").Str, operator+", the node's operator, is not yet a member").
 			WithHint("admit it first: milepost member propose member.admitted")
 	}
@@ -64,7 +65,7 @@ func (a *Agenda) Add(opt proposal.Options) error {
 
 func (a *Agenda) append(p *record.Proposed) error {
 	r := p.Record
-	if name := Subject(r); r.Type == "member.admitted/1" && a.state.Authority.Members[name] != nil {
+	if name := Subject(r); r.Type == rectype.MemberAdmitted && a.state.Authority.Members[name] != nil {
 		what := name + " is already a member"
 		if a.changed[r.Subjects[0]] {
 			what += ", or is admitted earlier in this proposal"
@@ -90,5 +91,5 @@ func (a *Agenda) append(p *record.Proposed) error {
 
 // voidsOthers reports whether a decision makes all other pending decisions invalid.
 func voidsOthers(r *record.Record) bool {
-	return slices.Contains([]string{"governors.changed/1", "log.closed/1"}, r.Type)
+	return slices.Contains([]string{rectype.GovernorsChanged, rectype.LogClosed}, r.Type)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -72,7 +73,7 @@ func (a *Agenda) Admit(opt proposal.Options, application Application) error {
 	if a.sources[name] = application.Path; len(application.Requests) == 1 {
 		return nil
 	}
-	opt.Type, opt.Body, opt.Requests = record.Lookup("node.added/1"), jcs.Make(), application.Requests[1:]
+	opt.Type, opt.Body, opt.Requests = record.Lookup(rectype.NodeAdded), jcs.Make(), application.Requests[1:]
 	return a.Add(opt)
 }
 

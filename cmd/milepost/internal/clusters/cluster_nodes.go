@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/joining"
 	"github.com/milepost-log/milepost/node/proposal"
@@ -35,7 +36,7 @@ func membershipCommands() []*cli.Command {
 				"The change is refused (few_cosigners), and nothing is recorded, if too few nodes are running to cosign it.\n" +
 				"Exit status: 0 joined, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  command.ClientFlags(waitFlag),
-			Action: func(c *cli.Context) error { return watchNode(c, "node.added/1", (*joining.Watch).Join) },
+			Action: func(c *cli.Context) error { return watchNode(c, rectype.NodeAdded, (*joining.Watch).Join) },
 		},
 		{
 			Name: "remove", Usage: "submit a signed proposal to remove a node, and wait for its removal",
@@ -48,7 +49,7 @@ func membershipCommands() []*cli.Command {
 				"A removed node stops automatically and cannot be restarted.\n" +
 				"Exit status: 0 removed, 1 rejected or timed out. The command is safe to repeat.",
 			Flags:  command.ClientFlags(waitFlag),
-			Action: func(c *cli.Context) error { return watchNode(c, "node.removed/1", (*joining.Watch).Leave) },
+			Action: func(c *cli.Context) error { return watchNode(c, rectype.NodeRemoved, (*joining.Watch).Leave) },
 		},
 	}
 }
@@ -92,7 +93,7 @@ func nodeOrProposal(args []string, typ string) (id string, notes [][]byte, err e
 		return "", nil, err
 	}
 	last := p.Records[len(p.Records)-1]
-	both := len(p.Records) == 2 && typ == "node.added/1" && p.Records[0].Record.Type == "member.admitted/1"
+	both := len(p.Records) == 2 && typ == rectype.NodeAdded && p.Records[0].Record.Type == rectype.MemberAdmitted
 	if r := last.Record; len(p.Records) != 1 && !both || r.Type != typ {
 		return "", nil, fault.New("usage", args[0],
 			"expected a proposal with one "+strings.TrimSuffix(typ, "/1")+" record, found "+r.Type).

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/members"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -71,7 +72,7 @@ func draftUpgrade(c *cli.Context) error {
 		return fault.Refuse(err)
 	}
 	name := "upgrade-types.proposal"
-	if opt.Type.Name == "feature.raised/1" {
+	if opt.Type.Name == rectype.FeatureRaised {
 		name = "upgrade-level.proposal"
 	}
 	path := cmp.Or(c.String("o"), name)

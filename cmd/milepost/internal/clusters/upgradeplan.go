@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/health"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -81,9 +82,9 @@ func (p *upgradePlan) Next(rules jcs.Value) (*record.Type, jcs.Value, error) {
 		for _, name := range p.types {
 			rules = enableType(rules, record.Lookup(name))
 		}
-		return record.Lookup("rules.published/1"), rules, nil
+		return record.Lookup(rectype.RulesPublished), rules, nil
 	}
-	return record.Lookup("feature.raised/1"), jcs.Make(), nil
+	return record.Lookup(rectype.FeatureRaised), jcs.Make(), nil
 }
 
 // enableType returns rules that list a type with its default writers. Any rights that the type already has are preserved.

@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -166,11 +167,11 @@ func roleCommand() *cli.Command {
 		Name: "role", Usage: "manage the roles of a member's staff and devices (administrators only)",
 		Subcommands: []*cli.Command{
 			{Name: "grant", Usage: "grant a role to an actor", ArgsUsage: "ACTOR ROLE", Flags: AdminFlags(),
-				Action: change("role.granted/1"),
+				Action: change(rectype.RoleGranted),
 				Description: "Roles: administrator, technician, appraiser, customer, financier, support, arbitrator.\n" +
 					"A role applies to every key that is bound to the actor."},
 			{Name: "revoke", Usage: "revoke an actor's role", ArgsUsage: "ACTOR ROLE", Flags: AdminFlags(),
-				Action:      change("role.revoked/1"),
+				Action:      change(rectype.RoleRevoked),
 				Description: "A member must always have at least two administrators."},
 		},
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/desk"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -81,7 +82,7 @@ func addKey(c *cli.Context) error {
 			return err
 		}
 	}
-	if err := a.Add("key.added/1", q.Body()); err != nil {
+	if err := a.Add(rectype.KeyAdded, q.Body()); err != nil {
 		return err
 	}
 	if made != "" {

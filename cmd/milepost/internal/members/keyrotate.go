@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -282,7 +283,7 @@ func (r *rotation) sign(old []*verify.Key) (err error) {
 				return err
 			}
 		}
-		if err := r.Add("key.added/1", q.Body()); err != nil {
+		if err := r.Add(rectype.KeyAdded, q.Body()); err != nil {
 			return err
 		}
 	}

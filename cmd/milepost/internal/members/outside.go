@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -200,7 +201,7 @@ func draftPolicyChange(c *cli.Context, edit func(*verify.Policy) (*verify.Policy
 	body := jcs.Make().With("id", jcs.Text(slices.Min(slices.Collect(maps.Keys(current.Nodes))))).
 		With("policy", jcs.Texts(numberedPolicy(policy, len(current.Policies)+1)))
 	draft, err := ValidDraft(proposal.Options{
-		Type: record.Lookup("node.changed/1"), Body: body, Signers: command.SplitNames(c.String("signers")),
+		Type: record.Lookup(rectype.NodeChanged), Body: body, Signers: command.SplitNames(c.String("signers")),
 		State: state, Now: command.Now(),
 	})
 	if err != nil {

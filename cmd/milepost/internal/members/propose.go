@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -89,7 +90,7 @@ func propose(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	batch := opt.Type.Name == "member.admitted/1" && len(applications) > 0 &&
+	batch := opt.Type.Name == rectype.MemberAdmitted && len(applications) > 0 &&
 		(len(applications) > 1 || applications[0].Path != command.ListedFiles(c, "request")[0])
 	members := append(agenda.Subjects(earlier), opt.Owner())
 	for _, application := range applications {
@@ -133,12 +134,12 @@ func memberOf(q *cluster.Request) string {
 
 // addDecision adds one decision to an agenda. An admission also registers the applicant's node, if it has one.
 func addDecision(a *agenda.Agenda, opt proposal.Options, applications []agenda.Application) error {
-	if opt.Type.Name == "member.admitted/1" && len(applications) == 1 {
+	if opt.Type.Name == rectype.MemberAdmitted && len(applications) == 1 {
 		return a.Admit(opt, applications[0])
 	}
 	for _, application := range applications {
 		requests := application.Requests
-		if opt.Type.Name == "node.added/1" {
+		if opt.Type.Name == rectype.NodeAdded {
 			requests = requests[len(requests)-1:] // omit the request for membership, if there is one
 		}
 		opt.Requests = append(opt.Requests, requests...)

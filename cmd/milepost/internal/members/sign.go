@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/agenda"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -218,7 +219,7 @@ func GovernanceState(c *cli.Context, s *command.Session, member string) (*govern
 func proposalState(c *cli.Context, p *record.Proposal, signer *keyfile.Key) (s *command.Session,
 	state *governance.State, err error) {
 	r := p.Records[0].Record
-	if c.Bool("offline") || c.String("as") == "" || r.Type == "log.genesis/1" {
+	if c.Bool("offline") || c.String("as") == "" || r.Type == rectype.LogGenesis {
 		return nil, nil, nil
 	}
 	ctx, cancel := context.WithTimeout(c.Context, optionalNodeTimeout+time.Duration(len(p.Records))*timeoutPerRecord)

@@ -21,6 +21,7 @@ import (
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/certs/keyfile"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -184,7 +185,7 @@ func (s *setup) askMemberDetails() error {
 			if f.flag == "legal-name" && v == "-" {
 				return nil
 			}
-			field := record.Lookup("member.admitted/1").Field(strings.ReplaceAll(f.flag, "-", "_"))
+			field := record.Lookup(rectype.MemberAdmitted).Field(strings.ReplaceAll(f.flag, "-", "_"))
 			value, err := field.Value(v)
 			if err == nil {
 				err = field.Check(value)

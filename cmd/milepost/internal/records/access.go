@@ -6,6 +6,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/access"
@@ -36,7 +37,7 @@ func AccessCommand() *cli.Command {
 					&cli.BoolFlag{Name: "link", Usage: "create a secret link for someone without an account"},
 					&cli.StringFlag{Name: "for", Usage: "the kind of `READER`: " + access.ReaderNames()},
 					&cli.IntFlag{Name: "days", Value: 30, Usage: "duration of the grant in `DAYS`"},
-					&cli.StringFlag{Name: "basis", Usage: "the `BASIS` for the grant, if not the default for --for: " + record.Lookup("access.granted/1").Field("basis").Words()},
+					&cli.StringFlag{Name: "basis", Usage: "the `BASIS` for the grant, if not the default for --for: " + record.Lookup(rectype.AccessGranted).Field("basis").Words()},
 					&cli.StringFlag{Name: "documents", Usage: "the `DOCUMENTS` that you checked, such as registration,identity; required for the basis ownership_papers"},
 					&cli.BoolFlag{Name: "open-documents", Usage: "also share the photos, reports and invoices of your own records"}),
 				Action: grantAccess,

@@ -16,6 +16,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
@@ -65,7 +66,7 @@ func grantAccess(c *cli.Context) error {
 		return err
 	}
 	body = body.With("grantee", jcs.Make(grantee)).With("types", who.Scope(&rep.Governance.Rules))
-	n := &newDraft{def: record.Lookup("access.granted/1")}
+	n := &newDraft{def: record.Lookup(rectype.AccessGranted)}
 	if n.draft, err = emptyDraft(c, out.cluster, n.def, out.author); err != nil {
 		return err
 	}
@@ -189,7 +190,7 @@ func (n *newDraft) requireHistory(c *cli.Context, s *command.Session) error {
 	}
 	today := n.draft.EventTime[:len(time.DateOnly)]
 	for _, e := range slices.Backward(results) {
-		if r := e.Record; r != nil && r.Type == "odometer.reading/1" && r.Author == n.draft.Author && r.EventTime.Format(time.DateOnly) == today {
+		if r := e.Record; r != nil && r.Type == rectype.OdometerReading && r.Author == n.draft.Author && r.EventTime.Format(time.DateOnly) == today {
 			n.draft.Body = n.draft.Body.With("reading_ref", jcs.Text(verify.Hex(e.Hash)))
 			return nil
 		}

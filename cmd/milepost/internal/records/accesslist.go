@@ -8,6 +8,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/access"
@@ -51,7 +52,7 @@ func revokeAccess(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	n := &newDraft{def: record.Lookup("access.revoked/1")}
+	n := &newDraft{def: record.Lookup(rectype.AccessRevoked)}
 	if n.vehicle, err = record.TypedVehicle(args[0]); err != nil {
 		return err
 	}

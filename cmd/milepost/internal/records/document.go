@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
@@ -360,7 +361,7 @@ func eraseDocuments(c *cli.Context) error {
 			return fault.New("usage", "", fmt.Sprintf("%q is not a valid document number: the record has %d", text, len(all)))
 		}
 		d := all[number-1]
-		n := &newDraft{def: record.Lookup("document.erased/1"), subjects: []string{d.History}}
+		n := &newDraft{def: record.Lookup(rectype.DocumentErased), subjects: []string{d.History}}
 		written, err := out.draft(c, n, jcs.Make(jcs.Field{Name: "basis", Value: jcs.Text(c.String("basis"))}, jcs.Field{Name: "digest", Value: jcs.Text(d.Sum)}, jcs.Field{Name: "record", Value: jcs.Text(d.Leaf)}))
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -66,7 +67,7 @@ func (out *sending) sharing(c *cli.Context, vehicle string, with jcs.Field, open
 		return nil, "", fault.New("subject", vehicle, "a vehicle with a short chassis number has no access history, so its documents cannot be shared").
 			WithHint("download them with `milepost document get` and send them directly")
 	}
-	n = &newDraft{def: record.Lookup("documents.shared/1"), vehicle: vehicle}
+	n = &newDraft{def: record.Lookup(rectype.DocumentsShared), vehicle: vehicle}
 	text, err = out.draft(c, n, jcs.Make(jcs.Field{Name: "open", Value: jcs.Boolean(open)}, jcs.Field{Name: "with", Value: jcs.Make(with)}))
 	return n, text, err
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/internal/importing/importplan"
 	"github.com/milepost-log/milepost/internal/importing/importrun"
-	"github.com/milepost-log/milepost/internal/importing/vehiclelist"
 	"github.com/milepost-log/milepost/record/importer"
 )
 
@@ -146,7 +145,7 @@ func importOptions(c *cli.Context) (opt importer.Options, err error) {
 	}
 	vehicles := command.ListedVehicles(c, "vehicle")
 	if path := c.String("vehicles"); path != "" {
-		items, err := vehiclelist.ReadFile(path, labelColumn)
+		items, err := importplan.ReadVehicleList(path, labelColumn)
 		if err != nil {
 			return opt, err
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -23,7 +24,7 @@ func IssueReport(c *cli.Context, r *verify.Report, data []byte) (func() error, e
 	if err != nil {
 		return nil, err
 	}
-	n := &newDraft{def: record.Lookup("report.issued/1"), vehicle: r.Subject}
+	n := &newDraft{def: record.Lookup(rectype.ReportIssued), vehicle: r.Subject}
 	text, err := out.draft(c, n, jcs.Make(
 		jcs.Field{Name: "as_of", Value: jcs.Number(int64(r.Size - 1))}, // the seal is the last leaf
 		jcs.Field{Name: "digest", Value: jcs.Text(fmt.Sprintf("%x", sha256.Sum256(data)))},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
@@ -95,7 +96,7 @@ func (n *newDraft) fillCase(c *cli.Context, h *client.Vehicle, k *cases.Status) 
 // fillCampaign finds a manufacturer's recall by campaign number. --case cannot be used, because a vehicle's history
 // does not contain the case until the vehicle has been added to the recall.
 func (n *newDraft) fillCampaign(c *cli.Context) error {
-	ofMaker := n.def.Name == "recall.affects/1" || n.def.Name == "recall.closed/1"
+	ofMaker := n.def.Name == rectype.RecallAffects || n.def.Name == rectype.RecallClosed
 	if !ofMaker || n.campaign == "" || c.String("case") != "" || n.draft.Body.Has("case") {
 		return nil
 	}
@@ -117,7 +118,7 @@ func (n *newDraft) fillCampaign(c *cli.Context) error {
 			WithHint("list the recalls with `milepost case list`, and select one with case=HASH")
 	}
 	n.draft.Body = n.draft.Body.With("case", jcs.Text(own[0].Case))
-	if n.def.Name == "recall.closed/1" && !n.draft.Body.Has("prev") {
+	if n.def.Name == rectype.RecallClosed && !n.draft.Body.Has("prev") {
 		n.draft.Body = n.draft.Body.With("prev", jcs.Text(own[0].Last))
 	}
 	return nil
@@ -136,7 +137,7 @@ func (n *newDraft) place(k *cases.Status) {
 // fillNote sets the "note" field of a record.reattributed draft to the signed reading that the case concerns. It
 // does nothing if the user has already set the field.
 func (n *newDraft) fillNote(c *cli.Context, h *client.Vehicle, k *cases.Status) error {
-	if n.def.Name != "record.reattributed/1" || n.draft.Body.Has("note") || len(k.Targets) == 0 {
+	if n.def.Name != rectype.RecordReattributed || n.draft.Body.Has("note") || len(k.Targets) == 0 {
 		return nil
 	}
 	target := k.Targets[0]

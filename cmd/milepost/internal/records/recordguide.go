@@ -10,6 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/form"
@@ -22,9 +23,9 @@ import (
 // promptOrder lists, for each type, the fields to prompt for first. They identify the subject of the case, which
 // determines the defaults of later fields.
 var promptOrder = map[string][]string{
-	"warranty.claim/1":       {"reading_ref", "failure_date", "lines", "parts_requested", "order_no", "for", "version"},
-	"correction.requested/1": {"target", "field", "claim", "reason", "noticed_by", "for"},
-	"dispute.opened/1":       {"targets", "claim", "remedy", "for", "arbitrator"},
+	rectype.WarrantyClaim:       {"reading_ref", "failure_date", "lines", "parts_requested", "order_no", "for", "version"},
+	rectype.CorrectionRequested: {"target", "field", "claim", "reason", "noticed_by", "for"},
+	rectype.DisputeOpened:       {"targets", "claim", "remedy", "for", "arbitrator"},
 }
 
 // begin prompts for the fields in promptOrder. The remaining fields follow in definition order.
@@ -36,7 +37,7 @@ func (n *newDraft) begin(a *asker) error {
 		if n.draft.Body.Has(name) {
 			continue
 		}
-		if name == "claim" && n.def.Name == "correction.requested/1" { // prompt for the correct value
+		if name == "claim" && n.def.Name == rectype.CorrectionRequested { // prompt for the correct value
 			n.draft.Body = n.draft.Body.With(name, jcs.Make())
 			if correctedField := n.draft.Body.Get("field").Str; correctedField != "vehicle" {
 				name += "." + correctedField
@@ -109,7 +110,7 @@ func (n *newDraft) offerRecords(a *asker, h *client.Vehicle, several bool) (like
 
 // askWork reads work items until an empty line.
 func (n *newDraft) askWork(a *asker, p *form.Place, s string) error {
-	pay, lines := map[string]string{"warranty.claim/1": "warranty"}[n.def.Name], jcs.Array()
+	pay, lines := map[string]string{rectype.WarrantyClaim: "warranty"}[n.def.Name], jcs.Array()
 	for s != "" {
 		line, err := form.Work(s, pay)
 		if err != nil {
@@ -178,7 +179,7 @@ func (n *newDraft) askDocuments(c *cli.Context, a *asker) error {
 
 // printCover shows a claimant the vehicle's warranty cover on the failure date, before the claim is submitted.
 func (n *newDraft) printCover(a *asker, text string) {
-	if a == nil || n.look == nil || n.def.Name != "warranty.claim/1" {
+	if a == nil || n.look == nil || n.def.Name != rectype.WarrantyClaim {
 		return
 	}
 	h, err := n.look()

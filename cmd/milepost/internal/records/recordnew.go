@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -289,7 +290,7 @@ func (n *newDraft) commit(given []string) (openings []record.Opening, err error)
 // every line has a cost, or if name is not the cost field. Costs are stored on lines because the total of a work
 // order is calculated from its lines.
 func (n *newDraft) lineOfCost(name string) int {
-	if n.def.Name != "service.visit/1" || name != importer.CostField {
+	if n.def.Name != rectype.ServiceVisit || name != importer.CostField {
 		return -1
 	}
 	return slices.IndexFunc(n.draft.Body.Get("lines").List, func(l jcs.Value) bool { return !l.Has(importer.CostField) })

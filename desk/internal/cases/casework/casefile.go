@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
@@ -144,24 +145,24 @@ func (c *caseFile) entry(recordType string, fields ...jcs.Field) submit.Entry {
 // actionBuilders maps each record type that can continue a case to the function that builds its action. A builder
 // receives the possible steps of that type, and returns nil if its action does not apply.
 var actionBuilders = map[string]func(*caseFile, []cases.Possible) *action{
-	"warranty.status/1":            (*caseFile).decideClaim,
-	"warranty.assessed/1":          (*caseFile).assessClaim,
-	"warranty.appealed/1":          (*caseFile).appeal,
-	"warranty.appeal_decided/1":    (*caseFile).decideClaimAppeal,
-	"warranty.job_report/1":        (*caseFile).reportRepair,
-	"warranty.payment_requested/1": (*caseFile).requestPayment,
-	"warranty.paid/1":              (*caseFile).recordPayment,
-	"correction.decided/1":         (*caseFile).decideCorrection,
-	"record.reattributed/1":        (*caseFile).reattribute,
-	"dispute.answered/1":           (*caseFile).answerDispute,
-	"dispute.decided/1":            (*caseFile).decideDispute,
-	"dispute.appealed/1":           (*caseFile).appeal,
-	"dispute.appeal_decided/1":     (*caseFile).decideDispute,
-	"part.order/1":                 (*caseFile).updatePart,
-	"part.return/1":                (*caseFile).updatePart,
-	"case.message/1":               (*caseFile).sendMessage,
-	"case.evidence/1":              (*caseFile).sendEvidence,
-	"case.withdrawn/1":             (*caseFile).withdraw,
+	rectype.WarrantyStatus:           (*caseFile).decideClaim,
+	rectype.WarrantyAssessed:         (*caseFile).assessClaim,
+	rectype.WarrantyAppealed:         (*caseFile).appeal,
+	rectype.WarrantyAppealDecided:    (*caseFile).decideClaimAppeal,
+	rectype.WarrantyJobReport:        (*caseFile).reportRepair,
+	rectype.WarrantyPaymentRequested: (*caseFile).requestPayment,
+	rectype.WarrantyPaid:             (*caseFile).recordPayment,
+	rectype.CorrectionDecided:        (*caseFile).decideCorrection,
+	rectype.RecordReattributed:       (*caseFile).reattribute,
+	rectype.DisputeAnswered:          (*caseFile).answerDispute,
+	rectype.DisputeDecided:           (*caseFile).decideDispute,
+	rectype.DisputeAppealed:          (*caseFile).appeal,
+	rectype.DisputeAppealDecided:     (*caseFile).decideDispute,
+	rectype.PartOrder:                (*caseFile).updatePart,
+	rectype.PartReturn:               (*caseFile).updatePart,
+	rectype.CaseMessage:              (*caseFile).sendMessage,
+	rectype.CaseEvidence:             (*caseFile).sendEvidence,
+	rectype.CaseWithdrawn:            (*caseFile).withdraw,
 }
 
 // offer returns the actions available to the user. The first result is the action that the case is waiting for, or
@@ -175,7 +176,7 @@ func (c *caseFile) offer(turn cases.Turn) (main *action, others []*action) {
 	for i, step := range steps {
 		awaited := i < len(turn.Next)
 		// A message can carry files, which makes a separate form for optional evidence redundant.
-		redundant := !awaited && step.Type == "case.evidence/1" && len(ofType("case.message/1")) > 0
+		redundant := !awaited && step.Type == rectype.CaseEvidence && len(ofType(rectype.CaseMessage)) > 0
 		if offered[step.Type] || redundant || actionBuilders[step.Type] == nil {
 			continue
 		}
@@ -186,7 +187,7 @@ func (c *caseFile) offer(turn cases.Turn) (main *action, others []*action) {
 		case a != nil:
 			others = append(others, a)
 		}
-		if awaited && step.Type == "warranty.status/1" {
+		if awaited && step.Type == rectype.WarrantyStatus {
 			others = append(others, c.alternativesToDecision()...)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/answers"
 )
@@ -146,7 +147,7 @@ func (o *opening) buildClaim(in input, rows int) ([]submit.Entry, form.Errors) {
 	}
 	lines, amounts, errs := o.parseClaimLines(in, rows)
 	entry := submit.Entry{
-		Type: "warranty.claim/1", Amounts: amounts, Letters: letter("application", in.text("broken")),
+		Type: rectype.WarrantyClaim, Amounts: amounts, Letters: letter("application", in.text("broken")),
 		Body: jcs.Make(
 			text("failure_date", in.text("failed")), text("for", "owner"), text("order_no", order),
 			boolean("parts_requested", in.has("parts")), text("reading_ref", reading), number("version", 1),

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -37,7 +38,7 @@ func (c *caseFile) assessClaim([]cases.Possible) *action {
 			lines = append(lines,
 				jcs.Make(number("line", int64(i)), boolean("covered", rule == "within_term"), text("rule", rule)))
 		}
-		return single(c.entry("warranty.assessed/1",
+		return single(c.entry(rectype.WarrantyAssessed,
 			number("rules", version), jcs.Field{Name: "lines", Value: jcs.Array(lines...)}))
 	}}
 }

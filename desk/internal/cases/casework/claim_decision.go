@@ -7,12 +7,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
-
-const claimStatus = "warranty.status/1"
 
 func (c *caseFile) claimLines() []jcs.Value { return c.opening().Get("lines").List }
 
@@ -57,7 +56,7 @@ func (c *caseFile) decideClaim(steps []cases.Possible) *action {
 	if c.State == "suspended" {
 		return &action{
 			Spec:  form.Spec{Name: "resume", Title: c.task(steps[0]), Submit: c.task(steps[0])},
-			build: c.withMessage(claimStatus, text("status", "resumed"), text("reason", "answered")),
+			build: c.withMessage(rectype.WarrantyStatus, text("status", "resumed"), text("reason", "answered")),
 		}
 	}
 	if len(c.claimLines()) == 0 {
@@ -115,7 +114,7 @@ func (c *caseFile) buildClaimDecision(in input) (entries []submit.Entry, errs fo
 	if approved == 0 {
 		decision, errs = c.refusal(in.text("reason"))
 	} else {
-		decision = c.entry(claimStatus, text("status", status), jcs.Field{Name: "lines", Value: jcs.Array(lines...)})
+		decision = c.entry(rectype.WarrantyStatus, text("status", status), jcs.Field{Name: "lines", Value: jcs.Array(lines...)})
 		errs = formError(c.user.CheckApproval(c.total(approves)))
 	}
 	decision.Letters = letter("decision", in.text("why"))
@@ -126,7 +125,7 @@ func (c *caseFile) buildClaimDecision(in input) (entries []submit.Entry, errs fo
 }
 
 func (c *caseFile) refusal(reason string) (submit.Entry, form.Errors) {
-	entry := c.entry(claimStatus, text("status", "refused"), text("reason", reason))
+	entry := c.entry(rectype.WarrantyStatus, text("status", "refused"), text("reason", reason))
 	entry.Refs = c.reliedOn()
 	switch reason {
 	case "":
@@ -150,7 +149,7 @@ func (c *caseFile) registration() submit.Entry {
 	if covers := slices.Concat(assessment.Unclear, assessment.Covers); len(covers) > 0 {
 		cover = text("cover_ref", covers[len(covers)-1].Record)
 	}
-	return c.entry(claimStatus, text("status", "registered"), cover)
+	return c.entry(rectype.WarrantyStatus, text("status", "registered"), cover)
 }
 
 // alternativesToDecision returns the steps by which the manufacturer postpones its decision.
@@ -167,7 +166,7 @@ func (c *caseFile) alternativesToDecision() []*action {
 				Name: "suspend", Title: i18n.M("claim.suspend"), Fields: []form.Field{required(messageField)},
 				Submit: i18n.M("case.send"), Footnote: i18n.M("claim.suspend.effect"),
 			},
-			build: c.withMessage(claimStatus, text("status", "suspended"), text("reason", "question")),
+			build: c.withMessage(rectype.WarrantyStatus, text("status", "suspended"), text("reason", "question")),
 		}}
 	}
 	return nil
@@ -184,7 +183,7 @@ func (c *caseFile) requestDocuments() *action {
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			missing := jcs.Field{Name: "missing", Value: jcs.Texts(in.Values["missing"])}
-			return c.withMessage(claimStatus, text("status", "more_info"), missing)(in)
+			return c.withMessage(rectype.WarrantyStatus, text("status", "more_info"), missing)(in)
 		},
 	}
 }
@@ -201,7 +200,7 @@ func (c *caseFile) decideClaimAppeal(steps []cases.Possible) *action {
 			if errs == nil && in.text("outcome") != "upheld" {
 				errs = formError(c.user.CheckApproval(c.total(allLines)))
 			}
-			entry := c.entry("warranty.appeal_decided/1", text("outcome", in.text("outcome")), reasons)
+			entry := c.entry(rectype.WarrantyAppealDecided, text("outcome", in.text("outcome")), reasons)
 			entry.Refs = c.reliedOn()
 			return []submit.Entry{entry}, errs
 		},

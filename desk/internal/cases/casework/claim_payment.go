@@ -7,22 +7,21 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-const paymentRequested = "warranty.payment_requested/1"
-
 // approved returns the approved sum. The sum is unknown after a partly successful appeal, because that decision does
 // not list the approved lines.
 func (c *caseFile) approved() (sum scalar.Amount, known bool) {
 	selected := allLines
 	for _, r := range c.records {
-		onAppeal := r.Type == "warranty.appeal_decided/1"
+		onAppeal := r.Type == rectype.WarrantyAppealDecided
 		switch {
-		case r.Type == claimStatus && r.Body.Get("status").Str == "partly":
+		case r.Type == rectype.WarrantyStatus && r.Body.Get("status").Str == "partly":
 			selected = approvedLines(r.Body)
 		case onAppeal && r.Body.Get("outcome").Str == "partly":
 			return scalar.Amount{}, false
@@ -72,7 +71,7 @@ func (c *caseFile) requestPayment([]cases.Possible) *action {
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			amount, errs := in.amount("amount", c.currency)
-			entry := c.entry(paymentRequested)
+			entry := c.entry(rectype.WarrantyPaymentRequested)
 			entry.Amounts = committedAmount(amount)
 			return []submit.Entry{entry}, errs
 		},
@@ -87,11 +86,11 @@ func (c *caseFile) reportRepair(steps []cases.Possible) *action {
 	}
 	report := func(in input) submit.Entry {
 		order := cmp.Or(c.opening().Get("order_no").Str, record.ShortHash(c.Case))
-		entry := c.entry("warranty.job_report/1", text("order_no", order))
+		entry := c.entry(rectype.WarrantyJobReport, text("order_no", order))
 		entry.Letters = letter("job_report", in.text("done"))
 		return entry
 	}
-	if !c.user.CanSubmit(paymentRequested) {
+	if !c.user.CanSubmit(rectype.WarrantyPaymentRequested) {
 		return &action{Spec: spec, build: func(in input) ([]submit.Entry, form.Errors) { return single(report(in)) }}
 	}
 	invoice := c.requestPayment(nil)
@@ -105,7 +104,7 @@ func (c *caseFile) reportRepair(steps []cases.Possible) *action {
 func (c *caseFile) recordPayment(steps []cases.Possible) *action {
 	var request *record.Record
 	for _, r := range c.records {
-		if r.Type == paymentRequested {
+		if r.Type == rectype.WarrantyPaymentRequested {
 			request = r
 		}
 	}
@@ -123,7 +122,7 @@ func (c *caseFile) recordPayment(steps []cases.Possible) *action {
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			paid, errs := c.amountWithinLimit(in)
-			entry := c.entry("warranty.paid/1")
+			entry := c.entry(rectype.WarrantyPaid)
 			entry.Refs, entry.Amounts = []string{verify.Hex(request.Hash)}, committedAmount(paid)
 			return []submit.Entry{entry}, errs
 		},

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -68,7 +69,7 @@ func (o *opening) buildCorrection(in input) ([]submit.Entry, form.Errors) {
 	if decision := o.history.LatestDecision(target.Hash); decision != "" {
 		body = body.With("after", jcs.Text(decision))
 	}
-	return single(submit.Entry{Type: "correction.requested/1", Body: body, Letters: letter("message", in.text("say"))})
+	return single(submit.Entry{Type: rectype.CorrectionRequested, Body: body, Letters: letter("message", in.text("say"))})
 }
 
 func (c *caseFile) decideCorrection(steps []cases.Possible) *action {
@@ -94,7 +95,7 @@ func (c *caseFile) buildCorrectionDecision(in input) ([]submit.Entry, form.Error
 	if errs != nil {
 		return nil, errs
 	}
-	entry := c.entry("correction.decided/1",
+	entry := c.entry(rectype.CorrectionDecided,
 		text("outcome", in.text("outcome")), reasons, number("rules", c.history.Response.Known.Rules))
 	entry.Refs = c.precedingReading(c.Targets[0])
 	if in.text("outcome") != "accepted" {
@@ -157,7 +158,7 @@ func (c *caseFile) buildReattribution(in input) ([]submit.Entry, form.Errors) {
 		return c.buildCorrectionDecision(in)
 	}
 	note := c.history.Find(c.Targets[0]).Record.Note
-	entry := c.entry("record.reattributed/1", text("note", base64.StdEncoding.EncodeToString(note)))
+	entry := c.entry(rectype.RecordReattributed, text("note", base64.StdEncoding.EncodeToString(note)))
 	entry.Letters = letter("message", in.text("reasons"))
 	if in.has("vin") {
 		vin, _, err := record.TypedVIN(in.text("vin"))

@@ -6,6 +6,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -44,7 +45,7 @@ func (o *opening) dispute() *action {
 				text("arbitrator", in.text("arbitrator")), text("claim", in.text("claim")),
 				text("for", in.text("for")), text("remedy", standardRemedy),
 			).With("targets", jcs.Texts(in.Values["targets"]))
-			return single(submit.Entry{Type: "dispute.opened/1", Body: body, Letters: letter("claim", in.text("say"))})
+			return single(submit.Entry{Type: rectype.DisputeOpened, Body: body, Letters: letter("claim", in.text("say"))})
 		},
 	}
 }
@@ -70,7 +71,7 @@ func (c *caseFile) answerDispute(steps []cases.Possible) *action {
 			if in.text("position") == "denies" && !in.has("say") {
 				return invalid("say", i18n.M("form.required"))
 			}
-			entry := c.entry("dispute.answered/1", text("position", in.text("position")))
+			entry := c.entry(rectype.DisputeAnswered, text("position", in.text("position")))
 			entry.Letters = letter("answer", in.text("say"))
 			return single(entry)
 		},
@@ -81,7 +82,7 @@ func (c *caseFile) answerDispute(steps []cases.Possible) *action {
 // the first decision and an appeal.
 func (c *caseFile) decideDispute(steps []cases.Possible) *action {
 	recordType := steps[0].Type
-	onAppeal := recordType == "dispute.appeal_decided/1"
+	onAppeal := recordType == rectype.DisputeAppealDecided
 	spec := form.Spec{
 		Name: "decide", Title: c.task(steps[0]), Submit: i18n.M("case.decide"), Footnote: i18n.M("dispute.decide.effect"),
 	}
@@ -91,7 +92,7 @@ func (c *caseFile) decideDispute(steps []cases.Possible) *action {
 			Label: c.describeTarget(target), Help: i18n.Raw(c.history.AuthorOf(target)),
 			Options: options("dispute.finding", "actual", "not_actual", "undetermined"),
 		})
-		if result := c.history.Find(target); result != nil && result.Record.Type == odometerReading {
+		if result := c.history.Find(target); result != nil && result.Record.Type == rectype.OdometerReading {
 			spec.Fields = append(spec.Fields, form.Field{
 				Name: indexed("km", i), Kind: form.Mileage, Label: i18n.M("dispute.mileage"),
 				Help: i18n.M("case.if_known"),

@@ -5,6 +5,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
 )
@@ -48,7 +49,7 @@ func (c *caseFile) sendEvidence(steps []cases.Possible) *action {
 		spec.Fields = append(spec.Fields, required(fileField(kind, i18n.Message{})))
 	}
 	spec.Fields = append(spec.Fields, messageField)
-	return &action{Spec: spec, build: c.withMessage("case.evidence/1")}
+	return &action{Spec: spec, build: c.withMessage(rectype.CaseEvidence)}
 }
 
 func (c *caseFile) withdraw([]cases.Possible) *action {
@@ -57,7 +58,7 @@ func (c *caseFile) withdraw([]cases.Possible) *action {
 			Name: "withdraw", Title: i18n.M("case.withdraw"), Submit: i18n.M("case.withdraw"),
 			Footnote: i18n.M("case.withdraw.effect"),
 		},
-		build: func(input) ([]submit.Entry, form.Errors) { return single(c.entry("case.withdrawn/1")) },
+		build: func(input) ([]submit.Entry, form.Errors) { return single(c.entry(rectype.CaseWithdrawn)) },
 	}
 }
 

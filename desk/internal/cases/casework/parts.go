@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -19,9 +20,9 @@ const maxQuantity = 10_000
 func (c *caseFile) partRequests() []*action {
 	switch {
 	case c.By.Member != c.host:
-	case c.Kind == "warranty" && c.Open && c.user.CanSubmit("part.order/1"):
+	case c.Kind == "warranty" && c.Open && c.user.CanSubmit(rectype.PartOrder):
 		return []*action{c.orderPart()}
-	case c.Kind == "order" && c.State == "received" && c.user.CanSubmit("part.return/1"):
+	case c.Kind == "order" && c.State == "received" && c.user.CanSubmit(rectype.PartReturn):
 		return []*action{c.returnPart()}
 	}
 	return nil
@@ -49,7 +50,7 @@ func (c *caseFile) orderPart() *action {
 			part, errs := in.identifier("part")
 			body := jcs.Make(text("status", "requested"), text("claim_case", c.Case), text("part_no", part),
 				number("quantity", quantity), boolean("unique", in.has("unique")))
-			return []submit.Entry{{Type: "part.order/1", Body: body}}, errs
+			return []submit.Entry{{Type: rectype.PartOrder, Body: body}}, errs
 		},
 	}
 }
@@ -67,7 +68,7 @@ func (c *caseFile) returnPart() *action {
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			return single(submit.Entry{
-				Type: "part.return/1", Letters: letter("defect_report", in.text("say")),
+				Type: rectype.PartReturn, Letters: letter("defect_report", in.text("say")),
 				Body: jcs.Make(text("status", "requested"), text("order_case", c.Case), text("reason", in.text("why"))),
 			})
 		},

@@ -6,13 +6,15 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-const odometerReading = "odometer.reading/1"
-
-// statements describes a record's fields for display. Each message is one line.
+// statements presents a record as its author's contribution to the case's correspondence, one line per message. Unlike
+// record.Record.Describe, it draws on the case's other records and on the amounts that the user may see.
 func (c *caseFile) statements(r *record.Record) []i18n.Message {
 	body := r.Body
 	lines := c.mainStatements(r)
@@ -32,28 +34,28 @@ func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
 	body := r.Body
 	var statement i18n.Message
 	switch r.Type {
-	case "case.message/1", "case.evidence/1":
+	case rectype.CaseMessage, rectype.CaseEvidence:
 		return nil
-	case "warranty.assessed/1":
+	case rectype.WarrantyAssessed:
 		return c.assessmentStatements(body)
-	case claimStatus:
+	case rectype.WarrantyStatus:
 		return c.claimStatusStatements(body)
-	case "dispute.opened/1", "dispute.decided/1", "dispute.appeal_decided/1":
+	case rectype.DisputeOpened, rectype.DisputeDecided, rectype.DisputeAppealDecided:
 		return c.disputeStatements(body)
-	case "correction.requested/1", "correction.decided/1":
+	case rectype.CorrectionRequested, rectype.CorrectionDecided:
 		return c.correctionStatements(body)
-	case "warranty.claim/1":
+	case rectype.WarrantyClaim:
 		statement = i18n.M("claim.statement.claimed", "lines", c.describeLines(allLines))
-	case "warranty.appeal_decided/1":
+	case rectype.WarrantyAppealDecided:
 		statement = vehicles.CodeLabel("case.appeal.outcome", body.Get("outcome").Str)
-	case "dispute.answered/1":
+	case rectype.DisputeAnswered:
 		statement = vehicles.CodeLabel("dispute.position", body.Get("position").Str)
-	case "record.reattributed/1":
+	case rectype.RecordReattributed:
 		statement = i18n.M("correction.vehicle.accepted")
 		if body.Has("to_vehicle") {
 			statement = i18n.M("correction.statement.vehicle", "vin", body.Get("to_vehicle").Str)
 		}
-	case "part.order/1", "part.return/1":
+	case rectype.PartOrder, rectype.PartReturn:
 		statement = i18n.M("part.statement.status", "status", vehicles.CodeLabel("case.state", body.Get("status").Str))
 		if body.Has("part_no") {
 			return []i18n.Message{statement, describePart(body)}
@@ -136,9 +138,9 @@ func (c *caseFile) describeTarget(leaf string) i18n.Message {
 		return i18n.M("case.target.withheld")
 	}
 	r := result.Record
-	what := vehicles.CodeLabel("case.target", typeName(r.Type))
-	if r.Type == odometerReading && r.Body.Has("value") {
-		what = i18n.Distance(r.Body.Get("value").Int, c.unitOf(leaf))
+	what := vehicles.Title(r)
+	if reading := recbody.ReadingOf(r.Body); r.Type == rectype.OdometerReading && reading.HasValue {
+		what = i18n.Distance(reading.Value, reading.Unit)
 	}
 	return i18n.M("case.target", "entry", what, "day", i18n.Day(r.EventTime.Format(time.DateOnly)))
 }
@@ -169,5 +171,7 @@ func describeWork(line jcs.Value) i18n.Message {
 }
 
 func describePart(order jcs.Value) i18n.Message {
-	return i18n.M("history.part", "quantity", order.Get("quantity").Int, "part", order.Get("part_no").Str)
+	return i18n.Value(locale.Message{ID: "work.part", Args: locale.Args{
+		"quantity": locale.Number(order.Get("quantity").Int), "part": locale.Verbatim(order.Get("part_no").Str),
+	}})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -51,7 +52,7 @@ func (f *findings) addCondition(scans []*record.Record) {
 
 // Condition explains the latest faults and measurements to the vehicle's owner, each with its date.
 func Condition(history *readmodel.History) (facts []form.Fact) {
-	scans := history.RecordsOf("diagnostic.scan/1")
+	scans := history.RecordsOf(rectype.DiagnosticScan)
 	if len(scans) == 0 {
 		return nil
 	}

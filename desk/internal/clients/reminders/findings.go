@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -92,7 +93,7 @@ func (f *findings) addInspection(inspection answers.Inspection) {
 func (f *findings) addRecalls(history *readmodel.History) {
 	for _, campaign := range history.Recalls {
 		state, day := "open", f.now
-		for _, r := range history.RecordsOf("recall.affects/1") {
+		for _, r := range history.RecordsOf(rectype.RecallAffects) {
 			if slices.Contains(r.Subjects, record.CampaignSubject(campaign)) {
 				state, day = verify.Hex(r.Hash), r.EventTime
 			}
@@ -109,7 +110,7 @@ func evaluate(history *readmodel.History, now time.Time) *findings {
 		f.addInspection(*inspection)
 	}
 	f.addRecalls(history)
-	if scans := history.RecordsOf("diagnostic.scan/1"); len(scans) > 0 {
+	if scans := history.RecordsOf(rectype.DiagnosticScan); len(scans) > 0 {
 		f.addCondition(scans)
 	}
 	return f

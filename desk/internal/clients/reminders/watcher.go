@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify/access"
 )
@@ -95,7 +96,7 @@ func (w *Watcher) noteReads(ctx context.Context, history *readmodel.History, o *
 // noteRepairs adds the current stage of each repair order at another member's workshop. It skips this desk's own
 // repair orders, because clients are already notified of those directly.
 func (w *Watcher) noteRepairs(ctx context.Context, history *readmodel.History, o *observation) {
-	for _, r := range history.RecordsOf("service.progress/1") {
+	for _, r := range history.RecordsOf(rectype.ServiceProgress) {
 		if r.Author == w.Log.Name() {
 			continue
 		}

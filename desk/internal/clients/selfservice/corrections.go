@@ -18,6 +18,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -125,5 +126,5 @@ func buildCorrection(values url.Values, by authz.Principal, history *readmodel.H
 		body = body.With("after", jcs.Text(decision))
 	}
 	letters := map[string]string{"message": strings.TrimSpace(values.Get("message"))}
-	return submit.Entry{Type: "correction.requested/1", Body: body, Letters: letters}, nil
+	return submit.Entry{Type: rectype.CorrectionRequested, Body: body, Letters: letters}, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -130,5 +131,5 @@ func buildReceipt(values url.Values, by authz.Principal, today, defaultUnit stri
 		body = body.With("reading",
 			jcs.Make().With("precision", jcs.Text("exact")).With("unit", jcs.Text(unit)).With("value", jcs.Number(value)))
 	}
-	return submit.Entry{Type: "evidence.external/1", Body: body}, errs
+	return submit.Entry{Type: rectype.EvidenceExternal, Body: body}, errs
 }

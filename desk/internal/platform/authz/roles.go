@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Role is a named set of permissions with a scope.
@@ -32,24 +33,24 @@ type policy struct {
 }
 
 var (
-	correspondence = []string{"case.evidence/1", "case.message/1"}
+	correspondence = []string{rectype.CaseEvidence, rectype.CaseMessage}
 	decisions      = []string{
-		"correction.decided/1", "record.reattributed/1", "warranty.status/1", "warranty.appeal_decided/1",
+		rectype.CorrectionDecided, rectype.RecordReattributed, rectype.WarrantyStatus, rectype.WarrantyAppealDecided,
 	}
 
-	workshopRecords  = slices.Concat(correspondence, []string{"warranty.job_report/1"})
+	workshopRecords  = slices.Concat(correspondence, []string{rectype.WarrantyJobReport})
 	receptionRecords = slices.Concat(workshopRecords, []string{
-		"case.withdrawn/1", "warranty.claim/1", "warranty.payment_requested/1", "warranty.appealed/1",
-		"correction.requested/1", "dispute.opened/1", "dispute.answered/1", "dispute.appealed/1",
-		"part.order/1", "part.return/1",
+		rectype.CaseWithdrawn, rectype.WarrantyClaim, rectype.WarrantyPaymentRequested, rectype.WarrantyAppealed,
+		rectype.CorrectionRequested, rectype.DisputeOpened, rectype.DisputeAnswered, rectype.DisputeAppealed,
+		rectype.PartOrder, rectype.PartReturn,
 	})
 	supportRecords = slices.Concat(correspondence, decisions, []string{
-		"warranty.assessed/1", "part.order/1", "part.return/1", "dispute.answered/1",
+		rectype.WarrantyAssessed, rectype.PartOrder, rectype.PartReturn, rectype.DisputeAnswered,
 	})
 	arbitratorRecords = slices.Concat(correspondence, decisions, []string{
-		"dispute.decided/1", "dispute.appeal_decided/1",
+		rectype.DisputeDecided, rectype.DisputeAppealDecided,
 	})
-	financierRecords = slices.Concat(correspondence, []string{"warranty.paid/1", "part.return/1"})
+	financierRecords = slices.Concat(correspondence, []string{rectype.WarrantyPaid, rectype.PartReturn})
 	allRecords       = slices.Concat(receptionRecords, supportRecords, arbitratorRecords, financierRecords)
 )
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -98,7 +99,7 @@ func (c Change) addKey(a *proposal.Administration) error {
 	if a.Key(body.Get("key").Str) != nil {
 		return nil
 	}
-	return a.Add("key.added/1", body)
+	return a.Add(rectype.KeyAdded, body)
 }
 
 func (c Change) setRoles(a *proposal.Administration) error {
@@ -110,9 +111,9 @@ func (c Change) setRoles(a *proposal.Administration) error {
 		if role == "" || held == (role == c.GrantRole) {
 			continue
 		}
-		recordType := "role.granted/1"
+		recordType := rectype.RoleGranted
 		if held {
-			recordType = "role.revoked/1"
+			recordType = rectype.RoleRevoked
 		}
 		if err := a.Add(recordType, jcs.Make().With("actor", jcs.Text(c.Actor)).With("role", jcs.Text(role))); err != nil {
 			return err

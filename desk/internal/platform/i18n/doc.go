@@ -1,5 +1,5 @@
-// Package i18n holds the desk's message catalogue in English, French, German and Italian, and formats numbers, dates
-// and amounts for each language.
+// Package i18n holds the desk's message catalogue in English, French, German and Italian. Package locale, which the
+// checker also uses, supplies the languages, the formats of numbers and dates, and the descriptions of records.
 //
 // Services return a [Message], which is an ID with named arguments. A [Printer] turns it into text when a page is
 // rendered, so no code depends on the wording. Arguments are inserted as plain text and never interpreted.

@@ -1,30 +1,24 @@
 package i18n
 
 import (
-	"slices"
-
 	"golang.org/x/text/language"
+
+	"github.com/milepost-log/milepost/internal/locale"
 )
 
 // Language is the ISO 639-1 code of a supported language.
-type Language string
+type Language = locale.Language
 
 // The supported languages.
 const (
-	English Language = "en"
+	English          = locale.English
 	French  Language = "fr"
 	German  Language = "de"
 	Italian Language = "it"
 )
 
 // Languages lists the supported languages in menu order.
-var Languages = []Language{English, French, German, Italian}
-
-// Supported reports whether the catalogue has this language.
-func (l Language) Supported() bool { return slices.Contains(Languages, l) }
-
-// Name returns the native name of the language, such as "Deutsch".
-func (l Language) Name() string { return locales[l].name }
+var Languages = locale.Languages
 
 const maxAcceptLanguageBytes = 512
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/locale"
 )
 
 // Message is text that has not been translated yet. The zero value prints as an empty string.
@@ -26,6 +27,9 @@ func Raw(text string) Message {
 
 // Value wraps a number, date, amount or list for use where a Message is expected.
 func Value(value any) Message { return Message{args: []any{value}} }
+
+// Shared returns a message without arguments from the catalogue of package locale, which names the codes in records.
+func Shared(id string) Message { return Value(locale.Message{ID: id}) }
 
 // Distance is a distance in one of the log's units: SMI for miles, otherwise kilometres.
 func Distance(value int64, unit string) Message {

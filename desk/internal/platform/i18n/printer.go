@@ -7,6 +7,7 @@ import (
 
 	goi18n "github.com/nicksnyder/go-i18n/v2/i18n"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -57,7 +58,8 @@ func (p *Printer) Text(m Message) string {
 }
 
 // Format renders a message argument: a string, an integer, a scalar.Amount, a Message, a list of strings or messages,
-// a time.Time, a Date or a Day. Integers are printed with digit grouping, so pass years and IDs as strings.
+// a time.Time, a Date, a Day or a locale.Value. Integers are printed with digit grouping, so pass years and IDs as
+// strings.
 func (p *Printer) Format(value any) string {
 	switch v := value.(type) {
 	case string:
@@ -86,6 +88,8 @@ func (p *Printer) Format(value any) string {
 			texts[i] = p.Text(message)
 		}
 		return strings.Join(texts, ", ")
+	case locale.Value:
+		return v.Format(p.Language)
 	case Date:
 		return p.Date(time.Time(v))
 	case Day:

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -54,7 +55,7 @@ func (m *Model) interpret(ctx context.Context, vin string, response *client.Hist
 		if r == nil {
 			continue
 		}
-		if r.Type == vehicleCreated && result.Subject == h.Subject() {
+		if r.Type == rectype.VehicleCreated && result.Subject == h.Subject() {
 			h.Name = modelName(r.Body)
 		}
 		author := m.cfg.Log.Member(ctx, r.Author)
@@ -69,8 +70,6 @@ func (m *Model) interpret(ctx context.Context, vin string, response *client.Hist
 	h.Verdict = response.BuyersAnswer(meaning, results, "")
 	return h, nil
 }
-
-const vehicleCreated = "vehicle.created/1"
 
 func modelName(created jcs.Value) string {
 	return strings.TrimSpace(created.Get("make").Str + " " + created.Get("model").Str)

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -108,9 +109,9 @@ func (a *activity) add(r client.OwnRecord) error {
 		a.at = at
 	}
 	switch {
-	case r.Type == vehicleCreated:
+	case r.Type == rectype.VehicleCreated:
 		a.name, a.modelYear = modelName(body), body.Get("model_year").Int
-	case r.Type == "odometer.reading/1" && body.Has("value") && !at.Before(a.reading.At):
+	case r.Type == rectype.OdometerReading && body.Has("value") && !at.Before(a.reading.At):
 		a.reading = Reading{Value: body.Get("value").Int, Unit: body.Get("unit").Str, At: at}
 	}
 	a.orders = append(a.orders, body.Get("order_no").Str, body.Get("test_no").Str)

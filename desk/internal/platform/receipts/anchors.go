@@ -8,8 +8,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -155,7 +155,7 @@ func (s *Service) sign(ctx context.Context, account, sequence int64, commitment 
 	now := s.cfg.DB.Now()
 	draft := record.Draft{
 		Actor: strconv.FormatInt(account, 10), Author: s.cfg.Log.Name(), Origin: s.cfg.Origin, ID: drafts.NewID(now),
-		Type: receipt.AnchorType, Subjects: []string{s.subject(sequence)}, Body: body,
+		Type: rectype.AuditAnchor, Subjects: []string{s.subject(sequence)}, Body: body,
 		Captured: record.FormatUTC(now), EventTime: record.FormatUTC(now), Precision: "second",
 	}
 	text, err := draft.Text()

@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -48,7 +49,7 @@ func (s *Service) fetch(ctx context.Context, sequence int64, expected func(histo
 	return logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) (history, error) {
 		file, err := node.Get(ctx, target)
 		if fault.Code(err) == "not_found" { // the node runs an older version that lacks this API route
-			return history{}, fault.New("unknown_type", node.Address, "the node does not support "+receipt.AnchorType)
+			return history{}, fault.New("unknown_type", node.Address, "the node does not support "+rectype.AuditAnchor)
 		}
 		if err != nil {
 			return history{}, err

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -128,8 +129,6 @@ func (c *composer) date() {
 	}
 }
 
-const readingType = "odometer.reading/1"
-
 // mileage declares fields for a distance and its unit. It returns the zero Value if no distance was entered.
 func (c *composer) mileage(name string, required bool) jcs.Value {
 	c.initial[name+"_unit"] = "KMT"
@@ -166,7 +165,7 @@ func (c *composer) reading(name, purpose string, required bool) jcs.Value {
 		body = body.With("confirmed", jcs.Texts([]string{"sentinel"}))
 	}
 	body = body.With("purpose", jcs.Text(purpose)).With("result", jcs.Text("read")).With("source", jcs.Text("visual"))
-	return c.add(submit.Entry{Type: readingType, Body: body})
+	return c.add(submit.Entry{Type: rectype.OdometerReading, Body: body})
 }
 
 // file declares a field for one attachment.
@@ -230,25 +229,6 @@ func (c *composer) records() (all []*record.Record) {
 // option returns a form option with which the user can select the record.
 func (c *composer) option(r *record.Record) form.Option {
 	leaf := verify.Hex(r.Hash)
-	return form.Option{Value: leaf, Label: i18n.M("record.option", "entry", typeLabel(r.Def), "time", r.EventTime,
+	return form.Option{Value: leaf, Label: i18n.M("record.option", "entry", vehicles.Title(r), "time", r.EventTime,
 		"author", c.service.Log.Member(c.ctx, r.Author).LegalName, "hash", record.ShortHash(leaf))}
-}
-
-func typeLabel(t *record.Type) i18n.Message {
-	switch {
-	case t.Case == "any":
-		return i18n.M("case.correspondence")
-	case t.Name == "insurance.event/1":
-		return i18n.M("record.group.insurance")
-	}
-	for _, d := range Definitions() {
-		if slices.Contains(d.Types, t.Name) {
-			return d.Title()
-		}
-	}
-	if t.Case != "" {
-		return vehicles.CodeLabel("case.kind", t.Case)
-	}
-	name, _, _ := strings.Cut(t.Name, "/")
-	return vehicles.CodeLabel("case.target", name)
 }

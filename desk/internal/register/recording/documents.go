@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -78,7 +79,7 @@ func holdsInForce(records []*record.Record, member string) map[string]*record.Re
 	}
 	holds := map[string]*record.Record{}
 	for _, r := range latest {
-		if r.Type == "hold.placed/1" {
+		if r.Type == rectype.HoldPlaced {
 			holds[verify.Hex(r.Hash)] = r
 		}
 	}
@@ -114,7 +115,7 @@ func nextErasure(document documents.Document, erased map[string]bool) (entry sub
 	entry = submit.Entry{Subject: document.History, Body: body.With("digest", jcs.Text(document.Sum))}
 	switch gone := erased[document.Leaf+"/"+document.Sum]; {
 	case gone && personal && !erased[document.Leaf+"/"+document.Field]:
-		entry = submit.Entry{Type: "personal.erased/1", Body: body.With("fields", jcs.Texts([]string{document.Field}))}
+		entry = submit.Entry{Type: rectype.PersonalErased, Body: body.With("fields", jcs.Texts([]string{document.Field}))}
 		return entry, i18n.M("record.erase.declare")
 	case gone, document.History == "":
 		return entry, i18n.Message{}

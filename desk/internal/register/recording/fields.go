@@ -12,6 +12,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -62,10 +64,14 @@ func (f *fields) input(field form.Field) string {
 func codes(values ...string) (options []form.Option) {
 	for _, value := range values {
 		label := i18n.M("code." + value)
-		for _, prefix := range []string{"component.", "history.fuel.", "document.kind."} {
-			if !i18n.Has(label.ID) && i18n.Has(prefix+value) {
-				label = i18n.M(prefix + value)
-			}
+		switch {
+		case i18n.Has(label.ID):
+		case i18n.Has("document.kind." + value):
+			label = i18n.M("document.kind." + value)
+		case locale.Has("fuel." + value):
+			label = i18n.Shared("fuel." + value)
+		case i18n.Has("component."+value) || locale.Has(label.ID):
+			label = vehicles.CodeLabel("component", value)
 		}
 		options = append(options, form.Option{Value: value, Label: label})
 	}

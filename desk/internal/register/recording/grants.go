@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -49,7 +50,7 @@ func grant(c *composer) {
 		With("types", reader.Scope(rules))
 	for _, vin := range vins {
 		if granted := c.add(submit.Entry{Vehicle: vin, Body: body}); withDocuments {
-			c.add(submit.Entry{Type: "documents.shared/1", Vehicle: vin, Body: sharing(true, "grant", granted)})
+			c.add(submit.Entry{Type: rectype.DocumentsShared, Vehicle: vin, Body: sharing(true, "grant", granted)})
 		}
 	}
 }
@@ -89,7 +90,7 @@ func shareDocuments(c *composer) {
 	targetField := map[string]string{}
 	for _, r := range slices.Backward(c.records()) {
 		switch option := c.option(r); {
-		case r.Type == "access.granted/1" && r.Body.Get("expires").Str > record.FormatUTC(c.now):
+		case r.Type == rectype.AccessGranted && r.Body.Get("expires").Str > record.FormatUTC(c.now):
 			reader := i18n.M("readers.link")
 			if member := r.Body.Get("grantee").Get("member").Str; member != "" {
 				reader = i18n.Raw(c.service.Log.Member(c.ctx, member).LegalName)

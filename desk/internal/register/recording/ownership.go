@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -31,7 +32,7 @@ func sale(c *composer) {
 	}
 	statements := codes("actual", "exceeds_mechanical_limits", "not_actual", "exempt")
 	if certified := c.choose("certification", false, statements); certified != "" {
-		c.add(submit.Entry{Type: "odometer.disclosure/1", Body: jcs.Make().
+		c.add(submit.Entry{Type: rectype.OdometerDisclosure, Body: jcs.Make().
 			With("certification", jcs.Text(certified)).
 			With("reading_ref", reading).
 			With("transfer_date", jcs.Text(cmp.Or(c.day, c.today()))),

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/recalls"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -71,7 +72,7 @@ func affectedVehicles(c *composer, recall recalls.Campaign) (vins []string) {
 
 func addAffected(c *composer, number string, published jcs.Value, vins []string) {
 	for _, vin := range vins {
-		c.add(submit.Entry{Type: "recall.affects/1", Vehicle: vin, Campaign: number, Body: jcs.Make().With("case", published)})
+		c.add(submit.Entry{Type: rectype.RecallAffects, Vehicle: vin, Campaign: number, Body: jcs.Make().With("case", published)})
 	}
 }
 

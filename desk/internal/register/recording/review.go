@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -131,7 +132,7 @@ func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Mes
 			warnings[warning.Code] = describeWarning(warning)
 			confirmed = append(confirmed, warning.Code)
 		}
-		if slices.Sort(confirmed); entry.Type == readingType {
+		if slices.Sort(confirmed); entry.Type == rectype.OdometerReading {
 			entry.Body = entry.Body.With("confirmed", unlessEmpty(jcs.Texts(slices.Compact(confirmed))))
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -85,10 +87,10 @@ func odometerWork(c *composer) {
 func rollover(c *composer) {
 	var earlier []form.Option
 	for _, r := range slices.Backward(c.records()) {
-		if r.Type == readingType && r.Body.Has("value") {
+		if reading := recbody.ReadingOf(r.Body); r.Type == rectype.OdometerReading && reading.HasValue {
 			option := c.option(r)
 			option.Label = i18n.Value([]i18n.Message{
-				i18n.Distance(r.Body.Get("value").Int, r.Body.Get("unit").Str), i18n.Value(i18n.Date(r.EventTime)),
+				i18n.Distance(reading.Value, reading.Unit), i18n.Value(i18n.Date(r.EventTime)),
 			})
 			earlier = append(earlier, option)
 		}

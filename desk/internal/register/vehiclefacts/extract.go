@@ -7,6 +7,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/internal/forecast"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -42,9 +44,9 @@ func extract(h *readmodel.History) (*Facts, []priceSlot) {
 	for _, e := range entries {
 		switch {
 		case e.Record == nil:
-		case e.Record.Type == "vehicle.created/1":
+		case e.Record.Type == rectype.VehicleCreated:
 			f.describe(e.Record.Body)
-		case e.Record.Type == "service.visit/1":
+		case e.Record.Type == rectype.ServiceVisit:
 			slots = append(slots, f.addVisit(e)...)
 		}
 	}
@@ -82,17 +84,17 @@ func (f *Facts) describe(created jcs.Value) {
 }
 
 func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
-	r, logged, lines := e.Record, time.UnixMilli(e.Time), e.Record.Body.Get("lines").List
+	r, logged, lines := e.Record, time.UnixMilli(e.Time), recbody.LinesOf(e.Record.Body)
 	visit := Visit{
 		At: r.EventTime.UTC(), Workshop: r.Author, Lines: make([]Line, len(lines)),
 		Repair:      answers.IsRepair(r),
 		FormerOwner: r.EventTime.Before(f.OwnedSince) || !logged.After(f.SaleLogged),
 	}
 	for i, line := range lines {
-		visit.Lines[i] = Line{Work: line.Get("work_type").Str, Unpriced: line.Get("pay").Str == "customer"}
-		if visit.Lines[i].Unpriced && line.Has("cost") && !visit.FormerOwner {
+		visit.Lines[i] = Line{Work: line.WorkType, Unpriced: line.Pay == "customer"}
+		if visit.Lines[i].Unpriced && line.Cost != "" && !visit.FormerOwner {
 			slots = append(slots, priceSlot{
-				line: &visit.Lines[i], recordID: r.ID, commitment: line.Get("cost").Str, logged: logged,
+				line: &visit.Lines[i], recordID: r.ID, commitment: line.Cost, logged: logged,
 			})
 		}
 	}
@@ -120,12 +122,12 @@ func (f *Facts) addClaims(h *readmodel.History, host string) {
 			continue
 		}
 		for _, step := range cases.Next(&status) {
-			if step.Type == "warranty.appealed/1" && step.Until != 0 {
+			if step.Type == rectype.WarrantyAppealed && step.Until != 0 {
 				claim.AppealUntil = time.UnixMilli(step.Until)
 			}
 		}
 		for _, result := range h.Results {
-			if r := result.Record; r != nil && r.Type == "warranty.status/1" && r.Body.Get("case").Str == claim.ID {
+			if r := result.Record; r != nil && r.Type == rectype.WarrantyStatus && r.Body.Get("case").Str == claim.ID {
 				claim.Reason = r.Body.Get("reason").Str
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -15,7 +16,7 @@ import (
 func diagnostics(history *readmodel.History) (tiles []Tile) {
 	var scans []*record.Record
 	for _, result := range slices.Backward(history.Results) {
-		if r := result.Record; r != nil && r.Type == "diagnostic.scan/1" {
+		if r := result.Record; r != nil && r.Type == rectype.DiagnosticScan {
 			scans = append(scans, r)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // dailyRecords limits the records that portal users can add per vehicle per day, because records cannot be removed
@@ -82,10 +82,10 @@ func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Ev
 	if by.Role.IsStaff() {
 		return
 	}
-	paidByOthers := func(line jcs.Value) bool { return line.Has("cost") && line.Get("pay").Str != "customer" }
+	paidByOthers := func(line recbody.Line) bool { return line.Cost != "" && line.Pay != "customer" }
 	for i, event := range events {
 		for _, r := range event.disclosed() {
-			if !ofCurrentOwner(by, history, r) || slices.ContainsFunc(r.Body.Get("lines").List, paidByOthers) {
+			if !ofCurrentOwner(by, history, r) || slices.ContainsFunc(recbody.LinesOf(r.Body), paidByOthers) {
 				events[i].Cost, events[i].CostErased = scalar.Amount{}, false
 			}
 		}
@@ -94,9 +94,9 @@ func hideOthersCosts(by authz.Principal, history *readmodel.History, events []Ev
 
 func (e Event) workTypes() (types []string) {
 	for _, r := range e.disclosed() {
-		for _, line := range r.Body.Get("lines").List {
-			if line.Has("work_type") {
-				types = append(types, line.Get("work_type").Str)
+		for _, line := range recbody.LinesOf(r.Body) {
+			if line.WorkType != "" {
+				types = append(types, line.WorkType)
 			}
 		}
 	}

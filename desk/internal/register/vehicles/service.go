@@ -12,6 +12,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/record"
 )
 
 // Config holds the dependencies of a Service.
@@ -65,13 +67,25 @@ func (s *Service) open(
 	return history, nil
 }
 
-// CodeLabel translates a code from the log, using the catalogue messages with the given prefix. Members can define
-// their own codes, which are shown as they are.
+// CodeLabel translates a code from the log, using the desk's message with the given prefix or else the word that
+// descriptions of records use. Members can define their own codes, which are shown as they are.
 func CodeLabel(prefix, code string) i18n.Message {
 	if id := prefix + "." + code; i18n.Has(id) {
 		return i18n.M(id)
 	}
+	if id := "code." + code; locale.Has(id) {
+		return i18n.Shared(id)
+	}
 	return i18n.Raw(strings.ReplaceAll(code, "_", " "))
+}
+
+// Title returns the title of a record, as it appears in the vehicle's history.
+func Title(r *record.Record) i18n.Message { return i18n.Value(title{r}) }
+
+type title struct{ record *record.Record }
+
+func (t title) Format(l locale.Language) string {
+	return locale.Capitalise(t.record.Describe(string(l)).Title)
 }
 
 // CodeLabels applies CodeLabel to each code.

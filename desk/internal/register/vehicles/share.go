@@ -18,6 +18,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -164,7 +165,7 @@ func (s *Service) Share(ctx context.Context, by authz.Principal, vin string, che
 		With("grantee", grantee).
 		With("purpose", jcs.Text(forBuyer.Purpose)).
 		With("types", forBuyer.Scope(rules))
-	link.Pending, err = s.send(ctx, by, "vehicle.shared", submit.Entry{Type: "access.granted/1", Vehicle: vin, Body: body})
+	link.Pending, err = s.send(ctx, by, "vehicle.shared", submit.Entry{Type: rectype.AccessGranted, Vehicle: vin, Body: body})
 	return link, err
 }
 
@@ -177,7 +178,7 @@ func (s *Service) Revoke(ctx context.Context, by authz.Principal, vin, grant str
 		return false, err
 	}
 	body := jcs.Make().With("grant", jcs.Text(grant))
-	return s.send(ctx, by, "vehicle.grant_revoked", submit.Entry{Type: "access.revoked/1", Vehicle: vin, Body: body})
+	return s.send(ctx, by, "vehicle.grant_revoked", submit.Entry{Type: rectype.AccessRevoked, Vehicle: vin, Body: body})
 }
 
 // CurrentRules returns the verified rules of the log, which determine the record types that a buyer may read.

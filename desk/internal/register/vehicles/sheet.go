@@ -11,6 +11,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
@@ -47,7 +49,7 @@ func (s *Service) Sheet(ctx context.Context, by authz.Principal, vin string, lan
 	}
 	for _, event := range eventsOf(history, lang) {
 		onlyParts := !slices.ContainsFunc(event.Records, func(r *verify.Result) bool {
-			return r.Record == nil || r.Record.Type != "part.fitted/1"
+			return r.Record == nil || r.Record.Type != rectype.PartFitted
 		})
 		switch {
 		case onlyParts && len(event.Marks) == 0:
@@ -77,12 +79,11 @@ func (e *Event) shortenMarks(uncounted map[string]string, printer *i18n.Printer)
 func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer) {
 	var work []string
 	for _, r := range e.disclosed() {
-		if r.Type != "service.visit/1" {
+		if r.Type != rectype.ServiceVisit {
 			continue
 		}
-		for _, line := range r.Body.Get("lines").List {
-			work = append(work, cmp.Or(line.Get("correction").Str, line.Get("op_code").Str,
-				printer.Text(CodeLabel("component", line.Get("work_type").Str))))
+		for _, line := range recbody.LinesOf(r.Body) {
+			work = append(work, cmp.Or(line.Correction, line.OpCode, printer.Text(CodeLabel("component", line.WorkType))))
 		}
 		for _, judged := range history.Meaning.Judgement.Readings {
 			if judged.Hash == r.Body.Get("reading_in").Str && judged.Effective.Unit != "" {
@@ -90,5 +91,5 @@ func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer)
 			}
 		}
 	}
-	e.What = locale.Language(printer.Language).Remarked(locale.List(work...), e.What)
+	e.What = printer.Language.Remarked(locale.List(work...), e.What)
 }

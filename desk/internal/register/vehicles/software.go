@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -20,7 +21,7 @@ func Software(history *readmodel.History) (facts []form.Fact) {
 	}
 	installed := map[string]*record.Record{}
 	for _, result := range history.Results {
-		if r := result.Record; r != nil && r.Type == "software.updated/1" {
+		if r := result.Record; r != nil && r.Type == rectype.SoftwareUpdated {
 			if latest := installed[controlUnit(r)]; latest == nil || !r.EventTime.Before(latest.EventTime) {
 				installed[controlUnit(r)] = r
 			}
@@ -44,14 +45,15 @@ func controlUnit(r *record.Record) string { return strings.ToUpper(r.Body.Get("e
 // requiredSoftware returns the latest required version for each control unit. It ignores requirements that were not
 // published by the vehicle's manufacturer.
 func requiredSoftware(history *readmodel.History) map[string]string {
-	const recordType = "software.required/1"
 	required := map[string]string{}
 	for _, notices := range history.Response.Notices {
 		for _, entry := range notices.Entries {
-			if !slices.Contains(history.Response.Makers, notices.Member) || !strings.Contains(entry.Note, recordType) {
+			if !slices.Contains(history.Response.Makers, notices.Member) ||
+				!strings.Contains(entry.Note, rectype.SoftwareRequired) {
 				continue
 			}
-			if r, err := record.Open([]byte(entry.Note)); err == nil && r.Type == recordType && record.PlanFits(r, history.VIN) {
+			r, err := record.Open([]byte(entry.Note))
+			if err == nil && r.Type == rectype.SoftwareRequired && record.PlanFits(r, history.VIN) {
 				required[controlUnit(r)] = r.Body.Get("version").Str
 			}
 		}

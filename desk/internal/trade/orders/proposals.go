@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 )
 
@@ -19,7 +20,7 @@ var replacements = map[string]parts.Wear{
 // ObserveWear is a readmodel.Observer that updates the proposals for replacing a vehicle's worn parts.
 func ObserveWear(_ context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
 	worn := []parts.Wear{} // a nil slice would be encoded as JSON null
-	for _, wear := range readmodel.WearOf(history.RecordsOf("diagnostic.scan/1")) {
+	for _, wear := range readmodel.WearOf(history.RecordsOf(rectype.DiagnosticScan)) {
 		if wear.Worn {
 			worn = append(worn, replacements[wear.Part])
 		}

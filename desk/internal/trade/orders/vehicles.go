@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // Histories implements Vehicles with the desk's read model. A client can normally look up only its own vehicles. If
@@ -39,7 +40,7 @@ func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (m
 		return model
 	}
 	for _, result := range history.Results {
-		if r := result.Record; r != nil && r.Type == "vehicle.created/1" && result.Subject == history.Subject() {
+		if r := result.Record; r != nil && r.Type == rectype.VehicleCreated && result.Subject == history.Subject() {
 			model = parts.Model{Make: r.Body.Get("make").Str, Name: r.Body.Get("model").Str, Year: r.Body.Get("model_year").Int}
 		}
 	}

@@ -11,15 +11,12 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-const (
-	correctionType = "correction.requested/1"
-
-	// correctionWindow is how long an author may correct a reading without a decision by another member.
-	correctionWindow = 24 * time.Hour
-)
+// correctionWindow is how long an author may correct a reading without a decision by another member.
+const correctionWindow = 24 * time.Hour
 
 var errNotCorrectable = i18n.NewError("not_found", i18n.M("visit.correct.closed"))
 
@@ -53,7 +50,7 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 			text("field", "value"), text("for", "self"), text("noticed_by", "author"),
 			text("reason", EntryErrorReason(v.Odometer, value)), text("target", v.ReadingLeaf()),
 		)
-		entry := submit.Entry{Type: correctionType, Vehicle: v.Vehicle, Body: body}
+		entry := submit.Entry{Type: rectype.CorrectionRequested, Vehicle: v.Vehicle, Body: body}
 		if _, err := v.signStep(tx, by, correctionStep, "visit.mileage_corrected", entry); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
@@ -47,7 +48,7 @@ func readingEntry(vehicle string, value int64, unit string, confirmed []string) 
 	if len(confirmed) > 0 {
 		body = body.With("confirmed", jcs.Texts(confirmed))
 	}
-	return submit.Entry{Type: "odometer.reading/1", Vehicle: vehicle, Body: body}
+	return submit.Entry{Type: rectype.OdometerReading, Vehicle: vehicle, Body: body}
 }
 
 // workTypes maps common work to the log's work_type and service_type codes.
@@ -149,7 +150,7 @@ func (v *Visit) workEntry(zone *time.Location, readingOut string) submit.Entry {
 		}
 		body = body.With("next_service", next)
 	}
-	return submit.Entry{Type: "service.visit/1", Vehicle: v.Vehicle, Body: body, Amounts: prices}
+	return submit.Entry{Type: rectype.ServiceVisit, Vehicle: v.Vehicle, Body: body, Amounts: prices}
 }
 
 // componentEntries returns a record for each fitted part and each software update.
@@ -158,12 +159,12 @@ func (v *Visit) componentEntries() (entries []submit.Entry) {
 		parts, _ := ParseParts(line.Part)
 		for _, part := range parts {
 			body := withText(withText(part, "origin", cmp.Or(line.Origin, "unknown")), "reading_ref", v.ReadingLeaf())
-			entries = append(entries, submit.Entry{Type: "part.fitted/1", Vehicle: v.Vehicle, Body: body})
+			entries = append(entries, submit.Entry{Type: rectype.PartFitted, Vehicle: v.Vehicle, Body: body})
 		}
 		if line.ControlUnit != "" {
 			body := jcs.Make(text("after", line.Version), text("ecu", line.ControlUnit), text("method", "shop"))
 			body = withText(body, "campaign", line.Campaign)
-			entries = append(entries, submit.Entry{Type: "software.updated/1", Vehicle: v.Vehicle, Body: body})
+			entries = append(entries, submit.Entry{Type: rectype.SoftwareUpdated, Vehicle: v.Vehicle, Body: body})
 		}
 	}
 	return entries

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -177,7 +178,7 @@ func signOdometerWork(tx *submit.Tx, by authz.Principal, v *Visit) (after string
 	if after, err = v.signOnce(tx, by, "/new-reading", "visit.odometer_recorded", entry); err != nil {
 		return "", err
 	}
-	entry.Type = "odometer.replaced/1"
+	entry.Type = rectype.OdometerReplaced
 	entry.Body = jcs.Make(text("after_ref", after), text("before_ref", v.ReadingLeaf()), text("kind", v.OdometerWork))
 	if _, err := v.signOnce(tx, by, "/odometer", "visit.odometer_recorded", entry); err != nil {
 		return "", err

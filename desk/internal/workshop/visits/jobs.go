@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -131,7 +132,7 @@ func signRemedies(tx *submit.Tx, id string, recalls []readmodel.Recall) (signed 
 		if err := submit.Retract(tx.Tx, v.ID+step); err != nil {
 			return false, err
 		}
-		entry := submit.Entry{Type: "recall.remedied/1", Vehicle: v.Vehicle, Campaign: recall.Campaign, Body: jcs.Make(
+		entry := submit.Entry{Type: rectype.RecallRemedied, Vehicle: v.Vehicle, Campaign: recall.Campaign, Body: jcs.Make(
 			text("case", recall.Published), text("op_code", cmp.Or(v.Lines[i].Operation, recall.Campaign)),
 			text("prev", recall.Last), text("reading_ref", v.ReadingLeaf()),
 		)}

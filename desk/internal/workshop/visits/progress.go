@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -114,12 +115,8 @@ func (s *Service) notify(tx *store.Tx, v *Visit) error {
 	return nil
 }
 
-const (
-	progressType = "service.progress/1"
-
-	// progressSetting names a setting that caches whether the log's rules allow progress records.
-	progressSetting = "visits.progress_enabled"
-)
+// progressSetting names a setting that caches whether the log's rules allow progress records.
+const progressSetting = "visits.progress_enabled"
 
 // commit runs a transaction that may sign records for a visit, then waits briefly for the log.
 func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) error) error {
@@ -133,7 +130,7 @@ func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) 
 	}
 	err := s.Submit.Transact(ctx, func(tx *submit.Tx) error {
 		if rules != nil && len(rules.Types) > 0 {
-			enabled := slices.Contains(rules.Types, progressType)
+			enabled := slices.Contains(rules.Types, rectype.ServiceProgress)
 			if err := tx.SetSetting(progressSetting, strconv.FormatBool(enabled)); err != nil {
 				return err
 			}
@@ -160,14 +157,14 @@ func publishProgress(tx *submit.Tx, by authz.Principal, v *Visit) error {
 	body := v.progressBody(known)
 	var latest []byte
 	for _, r := range v.Outcome.Records {
-		if r.Type == progressType && r.State != submit.Refused {
+		if r.Type == rectype.ServiceProgress && r.State != submit.Refused {
 			latest = r.Note
 		}
 	}
 	if latest == nil && v.Stage.final() || bytes.Contains(latest, body.Bytes()) {
 		return nil
 	}
-	entry := submit.Entry{Type: progressType, Vehicle: v.Vehicle, Body: body}
+	entry := submit.Entry{Type: rectype.ServiceProgress, Vehicle: v.Vehicle, Body: body}
 	_, err = v.signStep(tx, by, "/progress-"+drafts.NewID(tx.Now()), "visit.progress_published", entry)
 	return err
 }

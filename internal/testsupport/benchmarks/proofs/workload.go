@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/node/embed"
@@ -89,7 +90,7 @@ func reading(signer certs.Signer, origin, subject string, n int) ([]byte, error)
 	}
 	at := record.FormatUTC(time.Now().Add(-time.Duration(historyLength-n) * readingInterval))
 	text, err := record.Draft{
-		Author: signer.Name(), Origin: origin, ID: id, Type: "odometer.reading/1", Subjects: []string{subject},
+		Author: signer.Name(), Origin: origin, ID: id, Type: rectype.OdometerReading, Subjects: []string{subject},
 		Captured: at, EventTime: at, Precision: "second",
 		Body: jcs.Make(
 			jcs.Field{Name: "precision", Value: jcs.Text("exact")},

@@ -8,12 +8,10 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/render"
 )
-
-// AnchorType is the record type of anchors.
-const AnchorType = "audit.anchor/1"
 
 // Report describes a verified receipt.
 type Report struct {
@@ -60,7 +58,7 @@ func Verify(data []byte, opt verify.Options) (*Report, error) {
 // FindAnchor returns the first anchor with the given commitment, or nil.
 func FindAnchor(history []verify.Result, commitment string) *verify.Result {
 	for i, entry := range history {
-		if r := entry.Record; r != nil && r.Type == AnchorType && r.Body.Get("commitment").Str == commitment {
+		if r := entry.Record; r != nil && r.Type == rectype.AuditAnchor && r.Body.Get("commitment").Str == commitment {
 			return &history[i]
 		}
 	}

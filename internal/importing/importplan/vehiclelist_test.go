@@ -1,4 +1,4 @@
-package vehiclelist
+package importplan
 
 import (
 	"strings"
@@ -7,7 +7,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-const vin = "VF1SAMPLE9E000829"
+const listedVIN = "VF1SAMPLE9E000829"
 
 // In these lists, @ stands for a VIN.
 var lists = []struct{ in, labelColumn, want string }{
@@ -23,12 +23,12 @@ var lists = []struct{ in, labelColumn, want string }{
 	{"Plate,VIN\nAB-1,\n", "", "AB-1="},
 }
 
-func TestRead(t *testing.T) {
+func TestReadList(t *testing.T) {
 	for _, c := range lists {
-		items, err := Read(strings.NewReader(strings.ReplaceAll(c.in, "@", vin)), c.labelColumn)
+		items, err := readList(strings.NewReader(strings.ReplaceAll(c.in, "@", listedVIN)), c.labelColumn)
 		var texts []string
 		for _, item := range items {
-			texts = append(texts, strings.ReplaceAll(item.Text, vin, "@"))
+			texts = append(texts, strings.ReplaceAll(item.Text, listedVIN, "@"))
 		}
 		if got := strings.Join(texts, " "); got != c.want || err != nil {
 			t.Errorf("%q: got %q, %v; want %q", c.in, got, err, c.want)
@@ -36,25 +36,25 @@ func TestRead(t *testing.T) {
 	}
 }
 
-func TestReadWorkbook(t *testing.T) {
+func TestReadListWorkbook(t *testing.T) {
 	book := excelize.NewFile()
 	book.SetSheetRow("Sheet1", "B2", &[]string{"VIN", "Plate"})
-	book.SetSheetRow("Sheet1", "B3", &[]string{vin, "AB-1"})
+	book.SetSheetRow("Sheet1", "B3", &[]string{listedVIN, "AB-1"})
 	data, err := book.WriteToBuffer()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if items, err := Read(data, ""); len(items) != 1 || items[0] != (Item{"AB-1=" + vin, 3}) {
+	if items, err := readList(data, ""); len(items) != 1 || items[0] != (ListedVehicle{"AB-1=" + listedVIN, 3}) {
 		t.Errorf("got %v, %v", items, err)
 	}
 }
 
-func FuzzRead(f *testing.F) {
+func FuzzReadList(f *testing.F) {
 	for _, c := range lists {
-		f.Add(strings.ReplaceAll(c.in, "@", vin))
+		f.Add(strings.ReplaceAll(c.in, "@", listedVIN))
 	}
 	f.Fuzz(func(t *testing.T, in string) {
-		items, _ := Read(strings.NewReader(in), "")
+		items, _ := readList(strings.NewReader(in), "")
 		for i := 1; i < len(items); i++ {
 			if items[i].Line <= items[i-1].Line {
 				t.Fatalf("lines out of order: %v", items)

@@ -1,6 +1,7 @@
-package vehiclelist
+package importplan
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -9,27 +10,47 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/internal/table"
 	"github.com/milepost-log/milepost/record"
 )
 
-// MaxBytes limits the size of a list, after decompression.
-const MaxBytes = 16 << 20
+// maxListBytes limits the size of a list, after decompression.
+const maxListBytes = 16 << 20
 
-// Item is one vehicle of a list.
-type Item struct {
+// ListedVehicle is one vehicle of a list.
+type ListedVehicle struct {
 	Text string // LABEL=VIN, or a VIN alone
 	Line int
 }
 
-// Read reads a list of vehicles. In a table, labels come from the first of these columns that exists: labelColumn,
+// ReadVehicleList reads a file of vehicles: lines of LABEL=VIN or of VINs alone, or any table with a VIN column. An
+// empty list is an error. A line that may describe a vehicle is never dropped: it is returned with its line number, and
+// the caller validates the VINs and detects duplicates.
+func ReadVehicleList(path, labelColumn string) ([]ListedVehicle, error) {
+	data, err := files.Read(path, maxListBytes)
+	if err != nil {
+		return nil, err
+	}
+	items, err := readList(bytes.NewReader(data), labelColumn)
+	if err != nil {
+		return nil, fault.New(fault.Code(err), path, err.Error()).WithHint(fault.Hint(err))
+	}
+	if len(items) == 0 {
+		return nil, fault.New("usage", path, "the file lists no VIN").
+			WithHint("list one vehicle per line, as LABEL=VIN or a VIN alone, or use a table with a VIN column")
+	}
+	return items, nil
+}
+
+// readList reads a list of vehicles. In a table, labels come from the first of these columns that exists: labelColumn,
 // the registration plate, the vehicle name, or the first column other than the VIN.
-func Read(in io.Reader, labelColumn string) ([]Item, error) {
+func readList(in io.Reader, labelColumn string) ([]ListedVehicle, error) {
 	file, err := table.Open(in)
 	if err != nil {
 		return nil, err
 	}
-	lines, err := file.Lines(table.Options{}, MaxBytes)
+	lines, err := file.Lines(table.Options{}, maxListBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +79,7 @@ func matchHeader(cells []string) error {
 func startsTable(lines []string) bool {
 	first := table.SplitAny(lines[len(lines)-1])[0]
 	return (first == "#" || !strings.HasPrefix(first, "#")) &&
-		!slices.ContainsFunc(readLines(lines), func(item Item) bool { return resemblesVIN.MatchString(item.Text) })
+		!slices.ContainsFunc(readLines(lines), func(item ListedVehicle) bool { return resemblesVIN.MatchString(item.Text) })
 }
 
 // resemblesVIN matches text that contains a vehicle identifier, even a mistyped one.
@@ -72,7 +93,7 @@ func isVIN(cell string) bool {
 	return err == nil && strings.ContainsAny(cell, "0123456789")
 }
 
-func readTable(t *table.Table, labelColumn string) (items []Item, err error) {
+func readTable(t *table.Table, labelColumn string) (items []ListedVehicle, err error) {
 	vin := slices.IndexFunc(t.Header, table.VINColumn.Matches)
 	label := findLabel(t.Header, vin, labelColumn)
 	rows, err := t.Rows()
@@ -94,9 +115,9 @@ func readTable(t *table.Table, labelColumn string) (items []Item, err error) {
 		case row.Err != nil && !omitsTail:
 			return nil, fault.New("import_row", fmt.Sprintf("line %d", row.Line), row.Err.Error())
 		case label >= 0 && row.Cells[label] != "":
-			items = append(items, Item{row.Cells[label] + "=" + row.Cells[vin], row.Line})
+			items = append(items, ListedVehicle{row.Cells[label] + "=" + row.Cells[vin], row.Line})
 		default:
-			items = append(items, Item{row.Cells[vin], row.Line})
+			items = append(items, ListedVehicle{row.Cells[vin], row.Line})
 		}
 	}
 }
@@ -122,13 +143,13 @@ func findLabel(header []string, vin int, preferred string) int {
 }
 
 // readLines reads a list without a recognised header.
-func readLines(lines []string) (items []Item) {
+func readLines(lines []string) (items []ListedVehicle) {
 	for i, line := range lines {
 		line, _, _ = strings.Cut(line, "#")
 		cells := table.SplitAny(line)
 		isHeader := len(items) == 0 && len(cells) > 1 && !strings.ContainsAny(line, "0123456789=/")
 		if table.CountFilled(cells) > 0 && !isHeader {
-			items = append(items, Item{itemText(strings.TrimSpace(line), cells), i + 1})
+			items = append(items, ListedVehicle{itemText(strings.TrimSpace(line), cells), i + 1})
 		}
 	}
 	return items
