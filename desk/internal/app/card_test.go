@@ -42,10 +42,10 @@ func TestCard(t *testing.T) {
 		Shows(msg("locale:defect.minor", "defect", "worn tyre (5.2.3)"), "4.5 × 5W30")
 	page.Labelled(msg("vehicle.recalls")).ShowsExactly("1", "26V-014")
 	page.Labelled(msg("vehicle.warranty")).
-		Shows(msg("component.powertrain"), msg("vehicle.until", "limit", "1 January 2099"))
+		Shows(msg("locale:code.powertrain"), msg("vehicle.until", "limit", "1 January 2099"))
 	page.Labelled(msg("vehicle.next_service")).Shows(msg("list.or", "first", "4 May 2099", "last", "100,000 km"))
 	page.Labelled(msg("vehicle.inspection.valid")).Shows("3 May 2098")
-	clerk.Get("/visit?vin="+vin).Shows("26V-014", msg("component.engine")+", "+msg("component.gearbox"), "4 May 2099",
+	clerk.Get("/visit?vin="+vin).Shows("26V-014", msg("locale:code.engine")+", "+msg("locale:code.gearbox"), "4 May 2099",
 		"3 May 2098")
 	for _, test := range []struct{ filter, value, shown, hidden string }{
 		{"kind", "inspection.", "worn tyre", verbatim("Yearly service")},

@@ -69,9 +69,9 @@ func TestClaimInABrowser_Long(t *testing.T) {
 	p.log.Reading(desktest.Lyon, p.vin, 46_310, 0)
 
 	p.clerk.Get(p.card+"/open/claim").
-		Shows(msg("claim.coverage.in_force", "group", msg("component.cooling"), "cover", msg("component.powertrain")),
+		Shows(msg("claim.coverage.in_force", "group", msg("locale:code.cooling"), "cover", msg("locale:code.powertrain")),
 			msg("claim.coverage.excluded", "group", msg("component.wear")), msg("claim.coverage.none", "group",
-				msg("component.other")))
+				msg("locale:code.other")))
 	b.visit(p.clerk, p.card, msg("vehicle.warranty"))
 	b.Click("details:has([href$=claim]) summary")
 	b.Click("[href$=claim]")

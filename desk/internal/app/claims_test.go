@@ -144,7 +144,7 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 			t.Error("the claim's photo differs from the visit's")
 		}
 		// The claim is assessed against the warranty that was in force on the day of the failure.
-		p.support.WaitFor("/cases", msg("vehicle.covered", "groups", msg("component.cooling"))).
+		p.support.WaitFor("/cases", msg("vehicle.covered", "groups", msg("locale:code.cooling"))).
 			Shows(msg("claim.fact.mileage", "distance", "48,210 km"))
 		takeStep(p.support, filed.Path, "decide", "line0", "yes", "line1", "no", "why", "Not covered.").
 			Shows(msg("claim.statement.approved_lines", "lines", "Pump (1,200.00 EUR)"),

@@ -95,7 +95,7 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	overview := s.manager.Get("/fleet").Lacks("777").
 		Shows(msg("fleet.headline", "count", "2"), msg("fleet.cover.ends"), msg("fleet.estimated"))
 	overview.Labelled(msg("fleet.table.stays")).ShowsExactly("1")
-	overview.Section(msg("fleet.table.stays")).Row("=<i>Van 2", turin, msg("component.gearbox"))
+	overview.Section(msg("fleet.table.stays")).Row("=<i>Van 2", turin, msg("locale:code.gearbox"))
 	overview.Labelled(msg("fleet.column.downtime")).ShowsExactly("3", msg("fleet.tile.downtime", "amount", "6.00 EUR"))
 	overview.Labelled(msg("fleet.tile.cost")).
 		ShowsExactly("400.00 EUR", msg("fleet.tile.rate", "rate", "0.020", "currency", "EUR"))
