@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"math"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -72,6 +73,7 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 	})
 	if n.rejoining.Load() {
 		n.rejoiner = n.newRejoiner()
+		n.confirmed.Store(math.MaxUint64)
 	}
 	n.witness, n.exchange, n.rounds = cosign.New(cosign.Config{
 		ID: n.id, Origin: n.origin, Dir: n.dir, Predecessor: n.predecessor,

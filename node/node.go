@@ -120,6 +120,7 @@ type Node struct {
 	server *http.Server
 
 	rejoining atomic.Bool           // the data directory has the rejoin marker
+	confirmed atomic.Uint64         // size of the tree that the peers confirmed; MaxUint64 until then, 0 without a rejoiner
 	backingUp atomic.Bool           // a backup is in progress
 	noMetrics atomic.Pointer[error] // reason why the metrics port is not open, or nil
 }

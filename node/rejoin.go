@@ -109,7 +109,7 @@ func (n *Node) discoverNodes(ctx context.Context) error {
 	}
 	return fault.New("set_back", "", "no node has proved that the log has reached the policy in "+n.cluster.PolicyPath()).
 		WithHint("start the other nodes; check that this file is the published policy, unedited, and that the " +
-			"cluster file has the address of a current node, then restart this node")
+			"cluster file has the address of a current node that still has its data, then restart this node")
 }
 
 // fetchBridges implements rejoin.Config.FetchBridges.
@@ -151,6 +151,8 @@ func (n *Node) rejoin(ctx context.Context) error {
 	if err := n.rejoiner.Run(ctx); err != nil {
 		return err
 	}
+	size, _, _ := n.heads.State()
+	n.confirmed.Store(size)
 	n.rotateKeys() // from now on, the key files must match the registration
 	return n.raft.Start()
 }
@@ -170,6 +172,23 @@ func (n *Node) endRejoin() {
 	if err := rejoin.Unmark(n.dir); err != nil {
 		n.life.Fail(err)
 	}
+}
+
+// staleError returns an error with code set_back while the node would answer from the data of a backup.
+func (n *Node) staleError() error {
+	if err := n.rejoiner.Err(); err != nil {
+		return err
+	}
+	if n.election.SetBack() {
+		if err := n.election.StaleDataError(); err != nil {
+			return err
+		}
+	}
+	if _, published, _ := n.heads.State(); published < n.confirmed.Load() {
+		return fault.New("set_back", "", "this node has rejoined, but has no cosigned checkpoint of its tree yet").
+			WithHint("use another node, or try again in a moment")
+	}
+	return nil
 }
 
 // noLeaderWhileRejoining explains to a client why a node that has lost its data accepts no records.

@@ -179,6 +179,41 @@ func TestRejoinWaitsForAQuorumOfPeers(t *testing.T) {
 	waitRejoined(c, "leeds", acked)
 }
 
+func TestRejoiningNodeServesNothingFromItsBackup(t *testing.T) {
+	t.Parallel()
+	c := startShaped(t, 4, 3, nil)
+	c.Ack("lyon", c.Readings(1)...)
+	c.WaitAgreed()
+	backup := backUp(c, "lyon")
+	acked := c.Ack("lyon", c.Readings(1)...)
+	c.WaitAgreed()
+	c.StopNode("mutual")
+	c.LoseDisk("lyon", false)
+	c.Rejoin("lyon", backup)
+	trouble(c, "lyon", "mutual (unreachable)")
+
+	const member = "dealer.example/lyon"
+	stale, err := c.Cluster.Cluster.Dial(t.Context(), member, "lyon", nil)
+	nodetest.Must(t, err)
+	defer stale.Close()
+	for _, path := range []string{"/v1/vehicles/VF1AAAA0000000001", "/v1/vehicles/VF1AAAA0000000001/proof", "/v1/changes"} {
+		_, err := stale.Get(t.Context(), path)
+		nodetest.WantCode(t, err, "set_back")
+	}
+	chosen, err := c.Cluster.Cluster.Dial(t.Context(), member, "", nil)
+	nodetest.Must(t, err)
+	defer chosen.Close()
+	if chosen.Address == stale.Address {
+		t.Error("a client that names no node connected to the rejoining one")
+	}
+
+	c.StartNode("mutual")
+	waitRejoined(c, "lyon", acked)
+	c.WaitAgreed()
+	_, err = stale.Get(t.Context(), "/v1/changes")
+	nodetest.Must(t, err)
+}
+
 // A new machine's clock may be wrong. The node keeps running, and returns once the clock is corrected.
 func TestRejoinWithASlowClock(t *testing.T) {
 	t.Parallel()

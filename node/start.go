@@ -124,7 +124,7 @@ func (n *Node) listen(cfg Config, entry *cluster.NodeConfig) (err error) {
 		Ctx: n.life.Context(), Node: n, ID: n.id, Dir: n.dir, Origin: n.origin, Cluster: n.cluster,
 		Passphrase: cfg.Passphrase, Log: n.log, Now: n.now, State: n.state, Heads: n.heads, Documents: n.documents,
 		PerSecond: float64(cfg.MaxRequests), RateClock: cfg.rateClock, ReadsEvery: cfg.ReadLogInterval,
-		Others: n.endpoints(), Says: n.hooks.submit, Attester: n.attester,
+		Others: n.endpoints(), Says: n.hooks.submit, Attester: n.attester, Stale: n.staleError,
 		Refusals: func(code string) { n.metrics.Refusals.WithLabelValues(code).Inc() },
 	})
 	n.server = &http.Server{

@@ -74,6 +74,17 @@ func TestAdministratorsCannotOmitPrev(t *testing.T) {
 	wants(t, a.offer(a.signed(a.text(e), a.office(dealer))), "prev", "")
 }
 
+func TestReinstatementCancelsASignedSuspension(t *testing.T) {
+	t.Parallel()
+	a := atLevel(t, 3)
+	regretted := a.decide("member.suspended/1", suspendDealer("fraud"))
+	a.must(a.offer(a.decide("member.reinstated/1", obj("name", dealer))))
+	wants(t, a.offer(regretted), "superseded", "")
+	if got := a.auth.Members[dealer].Suspended; got != nil {
+		t.Errorf("the member is suspended: %+v", got)
+	}
+}
+
 func TestDecisionsOnOneMatterApplyOnlyInOrder(t *testing.T) {
 	t.Parallel()
 	a := atLevel(t, 3)

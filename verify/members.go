@@ -174,7 +174,7 @@ func (a *Authority) checkMemberRecord(m *Member, r *record.Record, at Place, own
 			return fault.New("member_state", "body.name", m.Name+" is suspended already")
 		}
 	case rectype.MemberReinstated:
-		if m.Suspended == nil {
+		if m.Suspended == nil && !r.Unchained() { // an unchained one cancels the suspensions that were signed earlier
 			return fault.New("member_state", "body.name", m.Name+" is not suspended")
 		}
 	case rectype.RoleGranted:

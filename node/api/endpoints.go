@@ -25,6 +25,8 @@ type Endpoint struct {
 	Query []Parameter
 	Takes []any // request formats; each is a media type or a value of the body's Go type
 	Gives []any // response formats, specified as in Takes
+
+	readsState bool // a node with stale data refuses it; see Config.Stale
 }
 
 // Parameter describes a query parameter.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"path"
+	"slices"
 	"sync"
 	"time"
 
@@ -82,6 +83,7 @@ type Config struct {
 	PerSecond  float64           // requests per second allowed for each member; negative for no limit
 	RateClock  func() time.Time
 	ReadsEvery time.Duration                             // interval for submitting read records; 0 for the default
+	Stale      func() error                              // explains why the node's data must not be read; may be nil
 	Others     []Endpoint                                // endpoints that the node implements itself
 	Says       func(notes [][]byte) *client.SubmitAnswer // test hook that fakes the response to a submission
 }
@@ -128,7 +130,19 @@ func (srv *Server) Run() {
 }
 
 // all returns the endpoints of this package, followed by the endpoints that the node implements itself.
-func (srv *Server) all() []Endpoint { return append(srv.Endpoints(), srv.Others...) }
+func (srv *Server) all() []Endpoint {
+	// Stale data would omit records and revive withdrawn rights. These endpoints do neither: a submission goes to the
+	// leader, the status of the cluster needs the list of nodes, and a checkpoint states its own size.
+	harmless := []string{
+		"POST /v1/records", "GET /v1/governance", "GET /v1/time", "GET /v1/openapi.json", "GET /checkpoint",
+		"GET /tile/{path...}",
+	}
+	own := srv.Endpoints()
+	for i := range own {
+		own[i].readsState = !slices.Contains(harmless, own[i].Pattern)
+	}
+	return append(own, srv.Others...)
+}
 
 // Routes returns the handler for all endpoints.
 func (srv *Server) Routes() http.Handler {
@@ -144,6 +158,9 @@ func (srv *Server) Routes() http.Handler {
 			err := srv.checkRate(c, name, stranger)
 			if err == nil && (c.signer == "" || !e.Signers) {
 				err = srv.Admit(c, e.Who)
+			}
+			if err == nil && c.Node == nil && e.readsState && srv.Stale != nil {
+				err = srv.Stale()
 			}
 			if err == nil {
 				if c.Node != nil && r.Header.Get(client.ForwardedHeader) != "" {

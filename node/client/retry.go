@@ -70,7 +70,7 @@ func IsDown(err error) bool { return down[fault.Code(err)] }
 
 var down = map[string]bool{
 	"unreachable": true, "no_leader": true, "overloaded": true, "rate_limited": true, "unknown": true, "behind": true, "no_head": true, "no_quorum": true,
-	"clock": true, "stopping": true, "outbox_busy": true,
+	"clock": true, "stopping": true, "outbox_busy": true, "set_back": true,
 }
 
 // NotSent reports whether an error from SubmitAgain means that the records never reached a leader.

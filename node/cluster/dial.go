@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,7 @@ func (c *Cluster) Dial(ctx context.Context, member, named string, passphrase fun
 }
 
 // dial connects to the named node, or to the first reachable node, with the first identity that the node accepts.
+// It prefers nodes that have all their data.
 func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TLSIdentity) (*client.Client, error) {
 	var ids []string
 	for _, n := range c.Nodes {
@@ -35,9 +37,14 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 		ids = []string{named}
 	}
 	var last, revoked error
-	otherKeys := false // a server responded, but with an unexpected key
+	var stale *client.Client // the first node that responded but is restoring its data
+	otherKeys := false       // a server responded, but with an unexpected key
 	for _, id := range ids {
 		found, err := c.reach(ctx, id, identities)
+		if err == nil && named == "" && isSetBack(ctx, found) {
+			stale = cmp.Or(stale, found)
+			continue
+		}
 		if err == nil {
 			return found, nil
 		}
@@ -54,6 +61,9 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 			}
 		}
 	}
+	if stale != nil {
+		return stale, nil
+	}
 	if revoked != nil {
 		return nil, revoked
 	}
@@ -66,6 +76,12 @@ func (c *Cluster) dial(ctx context.Context, named string, identities []*certs.TL
 		return found, nil
 	}
 	return nil, last
+}
+
+// isSetBack reports whether a node has lost data and has not caught up.
+func isSetBack(ctx context.Context, node *client.Client) bool {
+	reach, _ := node.Reach(ctx)
+	return reach != nil && reach.SetBack
 }
 
 // unreachableHint suggests a remedy if no node can be reached.

@@ -107,8 +107,8 @@ func (o *Overview) findNode(v *NodeView, addFinding func(node, code, hint, forma
 		return
 	}
 	for _, e := range st.NotReady {
-		if e.Code == "no_leader" && o.Leader == "" {
-			continue // already reported for the whole cluster
+		if e.Code == "no_leader" && (o.Leader == "" || !runsRaft(st) && len(st.NotReady) > 1) {
+			continue // already reported for the whole cluster, or as the reason why the node is stopped
 		}
 		addFinding(v.Node, e.Code, e.Hint, "is not accepting records: %s", e.Error)
 	}

@@ -66,6 +66,11 @@ func (o *Overview) Up() (n int) {
 	return n
 }
 
+// anyUp reports whether any node responded, even one that is not listed.
+func (o *Overview) anyUp() bool {
+	return o.Up() > 0 || slices.ContainsFunc(o.unlisted, func(v NodeView) bool { return v.Status != nil })
+}
+
 func (v *NodeView) ask(ctx context.Context, client *client.Client, now func() time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()

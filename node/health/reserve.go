@@ -81,7 +81,7 @@ func (o *Overview) Reserve() string {
 
 // writeError returns the reason why records cannot be written, or nil.
 func (o *Overview) writeError() error {
-	if o.Up() == 0 {
+	if !o.anyUp() {
 		return fault.New("unreachable", "", "no node can be reached").WithHint("run `milepost doctor` to find the cause")
 	}
 	for _, f := range o.Findings {

@@ -26,7 +26,7 @@ func (o *Overview) Screen(columns int) string {
 	line := func(format string, args ...any) {
 		b.WriteString(strings.TrimRight(fmt.Sprintf(format, args...), " ") + "\n")
 	}
-	if o.Up() > 0 {
+	if o.anyUp() {
 		line("%s", record.LogName(o.Origin))
 		leader := "There is no leader."
 		if o.Leader != "" {
@@ -64,6 +64,9 @@ func (o *Overview) Screen(columns int) string {
 			if cosigns = "no: " + v.Silent.Error.Code; columns > 0 {
 				cosigns = clip(cosigns, 14)
 			}
+		}
+		if v.Silent == nil && !o.cosigns(v) {
+			cosigns = "no"
 		}
 		if len(st.NotReady) > 0 {
 			ready = "NO"

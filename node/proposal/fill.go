@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -218,7 +219,8 @@ func (d *drafting) noNode(id string) error {
 }
 
 // fillPolicy sets the trust policy for the new set of nodes. If the user specified no policy, fillPolicy generates
-// the default policy, with the current outside parties. It refuses to do so if the current policy is customised.
+// the standard policy, with the current outside parties, and with a quorum that is as far from the default as it is
+// now. It refuses to do so if the current policy is customised in any other way.
 func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 	var text string
 	if path := d.Policy; path != "" {
@@ -236,13 +238,14 @@ func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 			return err
 		}
 		others, parties := governance.SplitOutside(current)
-		if stripComments(others) != stripComments(defaultPolicy(d.sortedNodes(), nil)) {
+		margin, standard := quorumMargin(others, d.sortedNodes())
+		if !standard {
 			return fault.New("usage", "--policy",
 				"the current policy is customised, so its successor must be written by hand").
 				WithHint("edit the output of `milepost cluster policy`, and pass it with --policy FILE")
 		}
 		// Each policy text must be unique, so add a serial number.
-		text = fmt.Sprintf("# policy %d of this log\n%s", len(d.gov.Policies)+1, defaultPolicy(nodes, more)+parties)
+		text = fmt.Sprintf("# policy %d of this log\n%s", len(d.gov.Policies)+1, standardPolicy(nodes, more, margin)+parties)
 	}
 	var lines []jcs.Value
 	for _, l := range strings.Split(text, "\n") {
@@ -254,7 +257,20 @@ func (d *drafting) fillPolicy(nodes []*verify.Node, more *nodeKeys) error {
 	return nil
 }
 
-func defaultPolicy(nodes []*verify.Node, more *nodeKeys) string {
+// quorumMargin returns by how much the quorum of a standard policy exceeds the default.
+func quorumMargin(policy string, nodes []*verify.Node) (margin int, standard bool) {
+	for distance := range len(nodes) + 1 {
+		for _, margin := range []int{distance, -distance} {
+			if stripComments(policy) == stripComments(standardPolicy(nodes, nil, margin)) {
+				return margin, true
+			}
+		}
+	}
+	return 0, false
+}
+
+// standardPolicy returns the default policy with margin added to its quorum, which remains between a majority and all.
+func standardPolicy(nodes []*verify.Node, more *nodeKeys, margin int) string {
 	var logs, cosigners []string
 	for _, n := range nodes {
 		logs, cosigners = append(logs, n.Log.VKey), append(cosigners, n.Cosigner.VKey)
@@ -262,7 +278,15 @@ func defaultPolicy(nodes []*verify.Node, more *nodeKeys) string {
 	if more != nil {
 		logs, cosigners = append(logs, more.log), append(cosigners, more.cosigner)
 	}
-	return verify.NewPolicy(logs, cosigners...)
+	lines := strings.Split(verify.NewPolicy(logs, cosigners...), "\n")
+	for i, line := range lines {
+		if words := strings.Fields(line); strings.HasPrefix(line, "group ") {
+			quorum, _ := strconv.Atoi(words[2])
+			words[2] = strconv.Itoa(min(max(quorum+margin, len(cosigners)/2+1), len(cosigners)))
+			lines[i] = strings.Join(words, " ")
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // stripComments removes comments and empty lines from a policy.

@@ -97,6 +97,8 @@ func (w *wording) reinstated() {
 	was := ""
 	if w.member != nil && w.member.Suspended != nil {
 		was = fmt.Sprintf(" It was suspended on %s, reason: %s.", verify.FormatLogTime(w.member.Suspended.Time), w.member.Suspended.Reason)
+	} else if w.member != nil {
+		was = " It is not suspended, so this only cancels any suspension that was signed earlier."
 	}
 	w.line("Reinstate %s.%s", w.whom(), was)
 }

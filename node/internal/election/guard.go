@@ -221,6 +221,13 @@ func (g *Guard) StaleDataError() error {
 	return q.Trouble(b)
 }
 
+// SetBack reports whether the node lacks entries that it once stored. It is much cheaper than StaleDataError.
+func (g *Guard) SetBack() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.mark.SetBack
+}
+
 // NoLeaderError returns an error with code no_leader. During the survey it names the peers that must still respond.
 func (g *Guard) NoLeaderError() error {
 	q := g.currentInquiry()

@@ -91,6 +91,9 @@ func rotateKey(c *cli.Context) error {
 	if err := r.finish(); err != nil {
 		return err
 	}
+	if len(old) > 1 {
+		fmt.Fprintf(c.App.Writer, "These keys of %s are now revoked: %s.\n", r.holder(), keyIDs(old))
+	}
 	r.printSurvivors(old)
 	return nil
 }
@@ -204,7 +207,7 @@ func (r *rotation) oldKeys() ([]*verify.Key, error) {
 	if r.use == keyfile.UseAdmin && r.c.String("reason") == "compromised" {
 		// The thief may have rotated the stolen key, so the actor's current key need not be the stolen one.
 		if exposed := r.exposed(candidates); len(exposed) > 0 {
-			return exposed, nil
+			return exposed, r.refuseRepetition(exposed)
 		}
 	}
 	if path := r.s.Cluster.KeyPath(r.holder(), r.use); command.Exists(path) && r.request == nil {
@@ -223,6 +226,26 @@ func (r *rotation) oldKeys() ([]*verify.Key, error) {
 			WithHint("name the old key with --key-id; " + r.listCommand() + " shows the keys")
 	}
 	return r.onlyCandidate(candidates)
+}
+
+// refuseRepetition fails if an earlier run has already replaced the keys that were exposed at the same time. Another
+// run would revoke their replacement.
+func (r *rotation) refuseRepetition(exposed []*verify.Key) error {
+	live := liveAmong(exposed)
+	if r.Key(r.public) != nil || len(live) != 1 {
+		return nil
+	}
+	signer, _ := governance.KeyOf(r.Member, live[0].By)
+	replaced := func(old *verify.Key) bool {
+		return !old.Live() && old.Revoked.Index > live[0].Index && old.Revoked.Since != "" &&
+			old.Revoked.Since <= r.c.String("since")
+	}
+	if signer == nil || signer.Actor == r.actor || !slices.ContainsFunc(exposed, replaced) {
+		return nil
+	}
+	return fault.Refuse(fault.New("key_revoked", "", fmt.Sprintf(
+		"the compromised key has already been replaced by key %s, so nothing was changed", live[0].ID)).
+		WithHint("if that key is compromised too, add --key-id " + live[0].ID))
 }
 
 // onlyCandidate identifies the old key from the log alone.
