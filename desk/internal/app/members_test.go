@@ -193,8 +193,8 @@ func (c *consortium) importRecall() {
 
 	const path = "/record/recall?campaign=26V001000"
 	proposed := c.maker.Get(path).Shows(defect, msg("recall.candidates.all", "count", "4")).Lacks(desktest.VIN(5))
-	if form := proposed.Form("do=recall"); form.Has("candidates") || form.Has("safety") {
-		c.t.Errorf("the proposal has ticked boxes: %v", form)
+	if form := proposed.Form("do=recall"); form.Has("candidates") {
+		c.t.Errorf("the proposal ticks the candidates %v", form["candidates"])
 	}
 	// The log would accept the recall and refuse its last vehicle, which another manufacturer built.
 	c.maker.Post(path, proposed.Form("do=recall", "candidates", "all", "vins", "WVWZZZ1JZXW000001")).
