@@ -18,7 +18,7 @@ var attempts = flag.Int("attempts", 6, "number of random attacks on each history
 
 // Backdated records never improve an answer, whether one member adds them or two. Once they are no longer fresh, they
 // may supply missing evidence, but they still do not soften No or lower a figure.
-func TestBackdatingNeverImprovesAnAnswer(t *testing.T) {
+func TestBackdatingNeverImprovesAnAnswer_Long(t *testing.T) {
 	t.Parallel()
 	eachScenario(t, func(t *testing.T, _, steps string) {
 		s := newScenario(t, steps, 0)

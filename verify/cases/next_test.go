@@ -12,7 +12,7 @@ import (
 )
 
 // In every state, Next lists exactly the steps and authors that Apply accepts.
-func TestNextAgreesWithApply(t *testing.T) {
+func TestNextAgreesWithApply_Long(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenes {
 		for event, body := range bodies {

@@ -46,7 +46,7 @@ func TestHonestSeries(t *testing.T) {
 
 // Every typo that conflicts with another reading is singled out or listed. Nearly all are singled out, with the true
 // value among the suggestions, and no honest reading is singled out.
-func TestTypos(t *testing.T) {
+func TestTypos_Long(t *testing.T) {
 	t.Parallel()
 	sum := tally{name: "all"}
 	for _, r := range typos(variants(cars(t))) {
