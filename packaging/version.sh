@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the package version of the checkout in the working directory, such as 0.1.0-dev+r20260504080000.412.1a2b3c4d5e6f.
+# Prints the package version of the checkout in the working directory, such as 0.4.0-dev+r20260504080000.412.1a2b3c4d5e6f.
 # The commit's time (UTC) orders the versions, even in a shallow clone, and the number of commits breaks ties.
 # The letter r sorts after the bare commit hash that ended the versions of earlier packages.
 set -euo pipefail

@@ -7,12 +7,12 @@ import (
 )
 
 // Version is the release version, without the commit.
-const Version = "0.1.0-dev"
+const Version = "0.4.0-dev"
 
 // commit is set by packaging/release.sh, whose builds have no version control information.
 var commit string
 
-// Build returns the version and, if known, the commit, as in 0.1.0-dev+1a2b3c4d5e6f. The suffix .changed marks
+// Build returns the version and, if known, the commit, as in 0.4.0-dev+1a2b3c4d5e6f. The suffix .changed marks
 // uncommitted changes.
 var Build = sync.OnceValue(func() string {
 	info, _ := debug.ReadBuildInfo()

@@ -99,7 +99,11 @@ func (a *Answers) Outstanding(km int64) Schedule {
 		}
 		l.measure(a.AsOf, cmp.Or(km, a.latestKM))
 	}
-	slices.SortStableFunc(limits, func(a, b limit) int { return cmp.Compare(a.daysLeft, b.daysLeft) })
+	// Without a date or a known mileage, the lower distance comes first.
+	distance := func(l limit) int64 { return cmp.Or(l.KM, math.MaxInt64) }
+	slices.SortStableFunc(limits, func(a, b limit) int {
+		return cmp.Or(cmp.Compare(a.daysLeft, b.daysLeft), cmp.Compare(distance(a), distance(b)))
+	})
 	var schedule Schedule
 	for _, l := range limits {
 		schedule = append(schedule, l.OpenService)

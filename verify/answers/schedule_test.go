@@ -43,6 +43,10 @@ func TestOutstanding(t *testing.T) {
 			"plan overdue 40000, workshop ahead 65000"},
 		{"the workshop comes first", func(c *car) { plan(c, `"km":120000`); said(c, `{"km":45000}`); now(c) }, 0,
 			"workshop overdue 45000, plan ahead 120000"},
+		{"no mileage is known", func(c *car) {
+			c.plan(maker, "late", `{"km":900000,"op_codes":["BELT"]}`, "1N4", "??????")
+			c.plan(maker, "oil", `{"km":40000,"op_codes":["OIL"]}`, "1N4", "??????")
+		}, 0, "plan unclear 40000, plan unclear 900000"},
 		{"serviced since", func(c *car) { said(c, `{"km":35000}`); c.visit("2020-05-01", 36_000, "OIL"); now(c) }, 0, ""},
 		{"only repaired since", func(c *car) {
 			said(c, `{"km":35000}`)

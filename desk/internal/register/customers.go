@@ -72,7 +72,8 @@ func (p customerPages) renderList(r *ui.Request, errs form.Errors) error {
 	view := struct {
 		Customers ui.List[customers.Customer]
 		Forms     []form.View
-	}{Customers: ui.NewList(r, "after", found)}
+		HasPortal bool
+	}{Customers: ui.NewList(r, "after", found), HasPortal: p.PortalURL != nil}
 	if r.Principal.Can(authz.EditCustomers) {
 		add := editForm(r, "/customers", contactSpec(i18n.M("customer.add"), customers.Customer{}), errs)
 		add.ID = p.Customers.NewFormID()

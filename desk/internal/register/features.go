@@ -75,7 +75,7 @@ func Clients(a *Area) platform.Feature {
 			Export: func(e *privacy.Export) error {
 				return errors.Join(
 					privacy.Add(e, "vehicles", slices.Sorted(maps.Keys(e.By.Vehicles))),
-					e.CustomerRows("portal_access", `SELECT nullif(tax_id, '') AS tax_id, vin, since AS assigned_at
+					e.CustomerRows("portal_access", `SELECT kind, nullif(tax_id, '') AS tax_id, vin, since AS assigned_at
 						FROM clients LEFT JOIN client_vehicles USING (customer) WHERE customer = ? ORDER BY vin`),
 				)
 			},

@@ -63,7 +63,7 @@ func TestMadisonDistance(t *testing.T) {
 }
 
 func TestUKPrices(t *testing.T) {
-	listings, err := dataset.Prices(publicData(t, "portal/uk_used_cars_2020_asking_gbp.csv"), dataset.Miles)
+	listings, err := dataset.Prices(publicData(t, "portal/uk_used_cars_2020_asking_gbp.csv"), dataset.Miles, "")
 	check(t, err)
 	for seed := uint64(1); seed <= 3; seed++ {
 		score, err := Prices(listings, seed)

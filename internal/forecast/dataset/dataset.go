@@ -20,12 +20,13 @@ const (
 )
 
 // Prices reads the columns make, model, year, price and mileage, and optionally fuelType, transmission and engineSize.
-func Prices(in io.Reader, unit Unit) (listings []forecast.Listing, err error) {
+// A price may name the given currency.
+func Prices(in io.Reader, unit Unit, currency string) (listings []forecast.Listing, err error) {
 	optional := []string{"fueltype", "transmission", "enginesize"}
 	err = eachRow(in, []string{"make", "model", "year", "price", "mileage"}, optional, func(r *row) {
 		listing := forecast.Listing{
 			Model: forecast.ModelKey(r.text("make"), r.text("model")),
-			Price: r.number("price", 1, 1e10),
+			Price: r.price("price", currency),
 			Specification: forecast.Specification{
 				Year:    r.number("year", 1886, 2100),
 				KM:      r.kilometres("mileage", unit),

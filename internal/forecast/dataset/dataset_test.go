@@ -17,7 +17,7 @@ func TestPricesFindsColumnsByName(t *testing.T) {
 	want := forecast.Listing{
 		Model: "citroen/c4", Price: 9500.5, Specification: forecast.Specification{Year: 2020, KM: 1609.344, Litres: 1.2},
 	}
-	if got, err := Prices(strings.NewReader(file), Miles); err != nil || len(got) != 1 || got[0] != want {
+	if got, err := Prices(strings.NewReader(file), Miles, ""); err != nil || len(got) != 1 || got[0] != want {
 		t.Errorf("Prices = %+v, %v; want %+v", got, err, want)
 	}
 }
@@ -32,7 +32,7 @@ func TestInvalidFilesAreRejected(t *testing.T) {
 		priceHeader + "ford;;2020;9000;5\n":     "import_row",
 		priceHeader + "ford;ka;2020\n":          "import_row",
 	} {
-		if _, err := Prices(strings.NewReader(file), Kilometres); fault.Code(err) != code {
+		if _, err := Prices(strings.NewReader(file), Kilometres, ""); fault.Code(err) != code {
 			t.Errorf("%q: error = %v, want %s", file, err, code)
 		}
 	}
@@ -51,7 +51,7 @@ func FuzzFiles(f *testing.F) {
 	f.Add(priceHeader + "ford;ka;2020;9000;5\n")
 	f.Add("bus,month,odometer_mi,asset_id,open_date,job_type_id\n1,1983-05,537,1,20100225,2\n")
 	f.Fuzz(func(t *testing.T, file string) {
-		listings, prices := Prices(strings.NewReader(file), Miles)
+		listings, prices := Prices(strings.NewReader(file), Miles, "")
 		_, odometers := Odometers(strings.NewReader(file))
 		_, jobTypes := JobTypes(strings.NewReader(file), DefaultKinds)
 		_, orders := WorkOrders(strings.NewReader(file), map[string]string{"2": "wear"})
@@ -67,4 +67,14 @@ func FuzzFiles(f *testing.F) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestPricesMayNameOnlyTheFilesCurrency(t *testing.T) {
+	for price, accepted := range map[string]bool{"14500": true, "14500 EUR": true, "14500 €": true, "14500 GBP": false} {
+		file := "make,model,year,price,mileage\nVW,Polo,2020," + price + ",5\n"
+		got, err := Prices(strings.NewReader(file), Kilometres, "EUR")
+		if (err == nil) != accepted || accepted && got[0].Price != 14500 {
+			t.Errorf("%s: got %v, %v", price, got, err)
+		}
+	}
 }

@@ -94,3 +94,12 @@ func (r *row) date(column string) time.Time {
 	}
 	return at
 }
+
+// price reads a number, which may name the given currency. The currency may be empty if it is unknown.
+func (r *row) price(column, currency string) float64 {
+	text := r.text(column)
+	if amount, ok := scalar.ParseAmount(text, ""); ok && amount.Currency == currency {
+		text = strconv.FormatFloat(float64(amount.Hundredths)/100, 'f', 2, 64)
+	}
+	return r.parse(column, text, 1, 1e10)
+}

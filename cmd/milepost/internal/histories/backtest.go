@@ -133,7 +133,7 @@ func backtestPrices(c *cli.Context) error {
 	if c.Bool("km") {
 		unit = dataset.Kilometres
 	}
-	listings, err := readDataset(c, 0, func(in io.Reader) ([]forecast.Listing, error) { return dataset.Prices(in, unit) })
+	listings, err := readDataset(c, 0, func(in io.Reader) ([]forecast.Listing, error) { return dataset.Prices(in, unit, "") })
 	if err != nil {
 		return err
 	}

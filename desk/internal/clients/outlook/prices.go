@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
 	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/internal/table"
 )
 
 const maxSource = 120 // characters
@@ -59,7 +60,10 @@ func (s *Service) ImportPrices(
 	if err := file.normalise(s.DB.Now()); err != nil {
 		return err
 	}
-	listings, err := dataset.Prices(bytes.NewReader(content), unit)
+	listings, err := dataset.Prices(bytes.NewReader(content), unit, file.Currency)
+	if cell, ok := errors.AsType[*table.RowError](err); ok && cell.Column != "" {
+		return form.CellError(cell.Line, cell.Column, i18n.M("market.file.cell"))
+	}
 	if err != nil {
 		return form.Errors{"file": i18n.M("market.file.invalid", "reason", err.Error())}
 	}

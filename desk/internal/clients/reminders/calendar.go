@@ -97,6 +97,9 @@ func scanEntry(row store.Row) (entry Entry, err error) {
 	if stored.Estimated {
 		entry.Summary = i18n.M("calendar.estimated")
 	}
+	if stored.Distance > 0 {
+		entry.Summary = i18n.Value([]i18n.Message{entry.Summary, i18n.Distance(stored.Distance, stored.Unit)})
+	}
 	return entry, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/answers"
@@ -24,6 +25,8 @@ type date struct {
 	Topic     string      `json:"topic"`
 	Day       string      `json:"day"` // in the form 2026-01-02
 	Estimated bool        `json:"estimated,omitempty"`
+	Distance  int64       `json:"distance,omitempty"` // a service's limit, in Unit
+	Unit      string      `json:"unit,omitempty"`
 }
 
 // findings is the state of one vehicle on one day.
@@ -54,6 +57,10 @@ func (f *findings) addServices(history *readmodel.History) {
 	for _, service := range history.Meaning.Answers.Outstanding(0).On(today) {
 		topic := fmt.Sprintf("%s/%d", service.Day, service.KM)
 		entry := date{Kind: notify.ServiceDue, Topic: topic, Day: service.Date(today), Estimated: service.Expected != ""}
+		if history.Last != nil && service.KM > 0 {
+			entry.Unit = history.OdometerUnit()
+			entry.Distance = scalar.Distance{Value: service.OdometerKM, Unit: "KMT"}.In(entry.Unit)
+		}
 		if entry.Day == "" && service.Reached() && history.Last != nil {
 			entry.Day = history.Last.At.Format(time.DateOnly) // the day on which the distance was seen to be reached
 		}
@@ -63,9 +70,18 @@ func (f *findings) addServices(history *readmodel.History) {
 		f.lastDays = append(f.lastDays, service.LastDay)
 		// Use a separate notification topic for each stage. A reminder is then sent only once, even if the estimated
 		// date moves back and forth between stages.
-		switch limit := vehicles.ServiceLimit(history, service); {
+		limit := vehicles.ServiceLimit(history, service)
+		overdue := notify.Event{
+			Kind: notify.ServiceDue, Topic: topic + "/overdue", State: "reached",
+			Message:  i18n.M("reminder.service.overdue", "limit", limit),
+			Withdraw: service.State != answers.Overdue, // a mileage may have been corrected
+		}
+		// Of several services with the same limit, the most urgent comes first and decides.
+		if !slices.ContainsFunc(f.events, func(e notify.Event) bool { return e.Topic == overdue.Topic }) {
+			f.events = append(f.events, overdue)
+		}
+		switch {
 		case service.State == answers.Overdue:
-			f.add(notify.ServiceDue, topic+"/overdue", "reached", i18n.M("reminder.service.overdue", "limit", limit))
 		case service.State == answers.Due:
 			f.add(notify.ServiceDue, topic+"/soon", "reached", i18n.M("reminder.service.due", "limit", limit))
 		case service.Soon:

@@ -37,7 +37,7 @@ func TestServiceRemindersFollowTheDate(t *testing.T) {
 		f := &findings{now: now}
 		f.addServices(history)
 		for _, event := range f.events {
-			if !slices.Contains(topics, event.Topic) {
+			if !event.Withdraw && !slices.Contains(topics, event.Topic) {
 				topics, sent = append(topics, event.Topic), append(sent, now.Format(time.DateOnly)+" "+event.Message.ID)
 			}
 		}

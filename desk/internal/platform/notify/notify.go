@@ -67,16 +67,41 @@ type Event struct {
 	Path       string           // the portal page with the details
 	Permission authz.Permission // if set, only users with this permission are notified
 	NoMail     bool
+	Withdraw   bool // the message is not true: delete its notification, so that it can be sent again later
+}
+
+func (e Event) key() string { return string(e.Kind) + " " + e.Vehicle + " " + e.Topic }
+
+func (e Event) texts(tx *store.Tx) map[i18n.Language]string {
+	texts := map[i18n.Language]string{}
+	for _, language := range i18n.Languages {
+		texts[language] = i18n.NewPrinter(language, tx.Now().Location()).Text(e.Message)
+	}
+	return texts
+}
+
+// withdraw forgets an event's topic, and deletes its notification with any mail that has not been sent.
+func withdraw(tx *store.Tx, event Event) error {
+	known, err := tx.ExecCount(`DELETE FROM notification_topics WHERE customer = ? AND topic = ?`, event.Client, event.key())
+	if err != nil || known == 0 {
+		return err
+	}
+	texts := event.texts(tx)
+	return tx.Exec(`DELETE FROM notifications WHERE customer = ? AND vin = ? AND texts = ?`,
+		event.Client, event.Vehicle, store.JSON(&texts))
 }
 
 // Post notifies a client's users if the state of the event's topic has changed. It does nothing if the customer does
 // not use the portal, or if the vehicle is not assigned to that client.
 func (s *Service) Post(tx *store.Tx, event Event) error {
+	if event.Withdraw {
+		return withdraw(tx, event)
+	}
 	changed, err := tx.ExecCount(`INSERT INTO notification_topics (customer, topic, vin, state)
 		SELECT customer, ?2, nullif(?3, ''), ?4 FROM clients
 		WHERE customer = ?1 AND (?3 = '' OR EXISTS (SELECT 1 FROM client_vehicles WHERE vin = ?3 AND customer = ?1))
 		ON CONFLICT (customer, topic) DO UPDATE SET state = excluded.state WHERE state <> excluded.state`,
-		event.Client, string(event.Kind)+" "+event.Vehicle+" "+event.Topic, event.Vehicle, event.State)
+		event.Client, event.key(), event.Vehicle, event.State)
 	if err != nil || changed == 0 || event.Message.IsZero() {
 		return err
 	}
@@ -84,10 +109,7 @@ func (s *Service) Post(tx *store.Tx, event Event) error {
 	roles := slices.DeleteFunc(slices.Clone(authz.PortalRoles), func(role authz.Role) bool {
 		return !role.Can(cmp.Or(event.Permission, authz.UsePortal))
 	})
-	texts := map[i18n.Language]string{}
-	for _, language := range i18n.Languages {
-		texts[language] = i18n.NewPrinter(language, tx.Now().Location()).Text(event.Message)
-	}
+	texts := event.texts(tx)
 	id, err := store.Value[int64](tx, `INSERT INTO notifications (customer, vin, roles, texts, path, created_at)
 		VALUES (?, nullif(?, ''), ?, ?, ?, ?) RETURNING id`,
 		event.Client, event.Vehicle, store.JSON(&roles), store.JSON(&texts), event.Path, tx.Now())

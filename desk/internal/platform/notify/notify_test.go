@@ -164,3 +164,22 @@ func FuzzParseSMTP(f *testing.F) {
 		}
 	})
 }
+
+func TestAWithdrawnNotificationDisappearsAndCanReturn(t *testing.T) {
+	f := setUp(t)
+	f.post(1, "unrelated")
+	for i, step := range []struct {
+		withdraw bool
+		want     int
+	}{{true, 1}, {false, 2}, {false, 2}, {true, 1}, {false, 2}} {
+		storetest.Update(t, f.db, func(tx *store.Tx) error {
+			return f.Post(tx, notify.Event{
+				Client: 1, Vehicle: "VAN", Kind: notify.ServiceDue, State: "reached", Message: i18n.Raw("overdue"),
+				Withdraw: step.withdraw,
+			})
+		})
+		if got := storetest.Value[int](t, f.db, `SELECT count(*) FROM notifications`); got != step.want {
+			t.Errorf("after step %d there are %d notifications, want %d", i, got, step.want)
+		}
+	}
+}

@@ -11,15 +11,15 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-var components = codes(
+var components = []string{
 	"engine", "gearbox", "cooling", "brakes", "tyres", "battery", "electrical", "steering", "suspension", "body", "other",
-)
+}
 
 func cover(c *composer) {
 	vins, coverage := c.vins(true), c.code("coverage", "basic", "powertrain", "battery", "corrosion", "extended")
 	body := c.body("starts", "ends", "limit_km", "transferable").
 		With("coverage", coverage).
-		With("parts_groups", jcs.Texts(c.tick("parts_groups", true, components))).
+		With("parts_groups", jcs.Texts(c.tick("parts_groups", true, codes(components...)))).
 		With("exclusions", unlessEmpty(jcs.Texts(c.tick("exclusions", false, codes("wear", "tyres", "oil", "battery")))))
 	for _, vin := range vins {
 		c.add(submit.Entry{Vehicle: vin, Body: body})

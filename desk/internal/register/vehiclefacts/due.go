@@ -88,8 +88,10 @@ func (f *Facts) DueSoon(now time.Time) (alerts []Alert) {
 		alerts = append(alerts, inspection)
 	}
 	if service := f.NextService(now); service.Soon {
+		limit := vehicles.ServiceLimitIn(cmp.Or(f.Unit, "KMT"), service)
 		alerts = append(alerts, Alert{
-			Text: i18n.M("fleet.due.service"), Day: service.Date(dayOf(now)), Estimated: service.Expected != "",
+			Text: i18n.M("fleet.due.service", "limit", limit),
+			Day:  service.Date(dayOf(now)), Estimated: service.Expected != "",
 			Overdue: service.State == answers.Overdue,
 		})
 	}

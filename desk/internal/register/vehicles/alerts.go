@@ -76,12 +76,16 @@ func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {
 
 // ServiceLimit states when a service is due, with its distance as the vehicle's odometer will show it.
 func ServiceLimit(history *readmodel.History, service answers.OpenService) i18n.Message {
+	if history.Last == nil {
+		return ServiceLimitIn("KMT", service)
+	}
+	return ServiceLimitIn(history.OdometerUnit(), service)
+}
+
+// ServiceLimitIn is like ServiceLimit for an odometer with the given unit.
+func ServiceLimitIn(unit string, service answers.OpenService) i18n.Message {
 	if service.Day == "" && service.KM == 0 {
 		return i18n.M("alert.limit_unknown")
-	}
-	unit := "KMT"
-	if history.Last != nil {
-		unit = history.OdometerUnit()
 	}
 	return dayOr(service.Day, scalar.Distance{Value: service.OdometerKM, Unit: "KMT"}.In(unit), unit)
 }

@@ -158,14 +158,22 @@ func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []st
 	return eraseMentions(tx, customer)
 }
 
-// Export adds an owner's bookings and visits to the download of personal data. It omits the notes of a visit that has
-// also had another customer, because they may describe that person.
+// Export adds an owner's bookings and visits to the download of personal data. It omits the notes, the approval and
+// the prices of a visit that has also had another customer, because they may be that person's.
 func Export(e *privacy.Export) error {
 	const own = customers.RecordsSQL
 	return e.CustomerRows("visits", `SELECT vehicle AS vin, created_at, nullif(input ->> 'order', '') AS "order",
-			nullif(stage, '') AS stage, nullif(expected, '') AS expected, input -> 'lines' AS lines_json,
-			CASE WHEN coalesce(customer, ?1) IN `+own+` AND coalesce(booked_by, ?1) IN `+own+` AND NOT EXISTS (
+			nullif(stage, '') AS stage, nullif(expected, '') AS expected,
+			nullif(coalesce(corrected, mileage), 0) AS mileage, input ->> 'unit' AS unit,
+			(SELECT nullif(json_group_array(json(value)), '[]') FROM json_each(input, '$.lines')
+				WHERE value ->> 'work' IS NOT NULL) AS lines_json,
+			CASE WHEN sole THEN input ->> 'notes' END AS notes,
+			CASE WHEN sole THEN nullif(decision, '{}') END AS decision_json,
+			(SELECT nullif(json_group_array(value), '[]') FROM amounts a JOIN records r USING (leaf)
+				WHERE sole AND r.id = work_id AND a.state <> 'erased') AS prices_json
+		FROM (
+			SELECT *, coalesce(customer, ?1) IN `+own+` AND coalesce(booked_by, ?1) IN `+own+` AND NOT EXISTS (
 				SELECT 1 FROM visit_former_customers f WHERE f.visit = visits.id AND f.customer NOT IN `+own+`
-			) THEN input ->> 'notes' END AS notes
-		FROM visits WHERE customer IN `+own+` OR booked_by IN `+own+` ORDER BY id`)
+			) AS sole FROM visits WHERE customer IN `+own+` OR booked_by IN `+own+`
+		) ORDER BY id`)
 }
