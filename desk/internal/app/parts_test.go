@@ -119,7 +119,7 @@ func TestPartsOrderInABrowser_Long(t *testing.T) {
 		"attachment", evidencePDF)
 	b.visit(admin, request, "One set too many.")
 	b.send("advance", msg("audit.parts.request_updated"), "state", "credited")
-	manager.Get(order).Shows(msg("billing.kind.credit"))
+	manager.Get(order).Shows(msg("billing.title.credit"))
 	manager.Get("/billing").Shows("-55.20 EUR")
 
 	rival := d.PortalUser(d.AddClient("Rival"), authz.ClientAdministrator)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/buyer"
 )
@@ -93,7 +94,7 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.Fill("[name=order]", "OR-2")
 	b.Fill("[name=work0]", "Instrument cluster")
 	b.Click("#odometer-work summary")
-	b.TabTo("[name=odometer]", "I")
+	b.TabTo("[name=odometer]", i18n.M("repair.odometer.cluster_swapped").String()[:1])
 	b.TabTo("[name=km_after]", "0")
 	b.Click("#review")
 	finish()
