@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node"
 )
@@ -64,7 +65,10 @@ func TestDiskRollback(t *testing.T) {
 			wrong := root
 			wrong[3] ^= 1
 			_, err = askCosign(c, "turin", "lyon", c.Checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)
-			nodetest.WantCode(t, err, "root_mismatch")
+			// If the log has grown meanwhile, lyon refuses the checkpoint for its size before it compares the root.
+			if grown := c.Nodes["lyon"].LastCosigned() > size; !grown || fault.Code(err) != "old_size" {
+				nodetest.WantCode(t, err, "root_mismatch")
+			}
 			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
 			c.WaitAgreed()
 		})

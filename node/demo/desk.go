@@ -6,7 +6,6 @@ import (
 	"io"
 	"path/filepath"
 
-
 	"github.com/milepost-log/milepost/desk"
 )
 

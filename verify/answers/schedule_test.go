@@ -46,7 +46,7 @@ func TestOutstanding(t *testing.T) {
 		{"no mileage is known", func(c *car) {
 			c.plan(maker, "late", `{"km":900000,"op_codes":["BELT"]}`, "1N4", "??????")
 			c.plan(maker, "oil", `{"km":40000,"op_codes":["OIL"]}`, "1N4", "??????")
-		}, 0, "plan unclear 40000, plan unclear 900000"},
+		}, 0, "oil unclear 40000, late unclear 900000"},
 		{"serviced since", func(c *car) { said(c, `{"km":35000}`); c.visit("2020-05-01", 36_000, "OIL"); now(c) }, 0, ""},
 		{"only repaired since", func(c *car) {
 			said(c, `{"km":35000}`)

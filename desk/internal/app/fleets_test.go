@@ -200,7 +200,7 @@ func TestForecastsAndContactList(t *testing.T) {
 	t.Parallel()
 	s := startFleet(t)
 	s.manager.Get(s.card).Shows(msg("forecast.title"), msg("damage.report"))
-	s.importPrices("example,Porto,2020,cheap,5\n").Shows(msg("form.table.cell", "row", "42", "column", "price"))
+	s.importPrices("example,Porto,2020,cheap,5\n").Shows(msg("form.table.cell", "row", "42", "column", verbatim("price")))
 	s.importPrices("", "month", "2999-01", "currency", "money").
 		Shows(msg("market.month.invalid"), msg("market.currency.invalid"))
 	withheld := msg("forecast.withheld")
