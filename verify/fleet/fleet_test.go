@@ -183,7 +183,7 @@ func TestCodesAndLines(t *testing.T) {
 
 func TestAmounts(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]Amount{"567.00 USD": {56700, "USD"}, "-0.05 EUR": {-5, "EUR"}} {
+	for text, want := range map[string]Amount{"567.00 USD": {Hundredths: 56700, Currency: "USD"}, "-0.05 EUR": {Hundredths: -5, Currency: "EUR"}} {
 		if a, ok := ParseAmount(text); !ok || a != want || (Money{a.Currency: a.Hundredths}).Text() != text {
 			t.Errorf("%s: %+v %v", text, a, ok)
 		}

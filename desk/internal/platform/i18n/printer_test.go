@@ -45,7 +45,7 @@ func FuzzPrintedNumbersReadBack(f *testing.F) {
 		for _, lang := range Languages {
 			p := NewPrinter(lang, nil)
 			if got, ok := scalar.ParseWhole(p.Number(n)); !ok || got != n {
-				t.Errorf("%q reads back as %s", p.Number(n), got)
+				t.Errorf("%q reads back as %d", p.Number(n), got)
 			}
 			amount := scalar.Amount{Hundredths: n, Currency: "GBP"}
 			if got, _ := scalar.ParseAmount(p.Money(amount), "EUR"); got != amount {
