@@ -49,7 +49,7 @@ test-long: ## run the remaining tests: browsers, crashes, large inputs and third
 UNINSTRUMENTED := $(addprefix crypto/internal/fips140/,edwards25519/... mlkem sha3) github.com/cloudflare/circl/... \
   github.com/oasisprotocol/... golang.org/x/crypto/scrypt github.com/ncruces/go-sqlite3-wasm/...
 race: ## run the quick tests of the concurrent packages with the race detector; LONG=1 adds the long ones
-	@CGO_ENABLED=1 $(CHECK) $(GO) test -vet=off -race $(UNINSTRUMENTED:%='-gcflags=%=-dwarf=false -race=false') \
+	@CGO_ENABLED=1 GOGC=400 $(GO) test -vet=off -race $(UNINSTRUMENTED:%='-gcflags=%=-dwarf=false -race=false') \
 	  -short $(if $(LONG),,-skip '_Long$$') -parallel 3 -timeout 30m ./node/... ./certs/... ./log/... ./cmd/milepost/internal/proofbatch \
 	  $(addprefix ./desk/internal/platform/,store jobs submit readmodel)
 
