@@ -150,7 +150,11 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 	c.StartNode("ghent")
 	wantVoteChangeRefused(c, node.VotePromote, "ghent", "node_unknown")
 	stray := registration.With("member", jcs.Text("nobody.example")).With("policy", jcs.Texts(b.PolicyText()))
-	_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), b.Ballot("node.added/1", stray))
+	ballot := b.Ballot("node.added/1", stray)
+	err := client.Again(t.Context(), func() error { // the remaining voters may be electing a leader
+		_, err := c.As("leeds", nodetest.Auditor).Submit(t.Context(), ballot)
+		return err
+	})
 	nodetest.WantCode(t, err, "no_member")
 	b.Decide("node.added/1", registration)
 	w.awaitProgress("with ghent, whose cosignature is needed: 4 of 5, and turin is down")

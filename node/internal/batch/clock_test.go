@@ -58,6 +58,7 @@ func TestTooFewClocksAgree(t *testing.T) {
 			if err := c.Check(t.Context(), step.term); (err == nil) != step.passes {
 				t.Errorf("%+v: %v", step, err)
 			}
+			synctest.Wait() // a check may continue in the background
 			time.Sleep(clockEvery)
 		}
 	})
