@@ -155,7 +155,8 @@ func longLists(t *testing.T, c *nodetest.Harness) {
 		reading := c.Reading(car, 1000)
 		notes = append(notes, reading, c.CorrectionRequest(nodetest.OtherDealer, car, reading, 2000))
 	}
-	for batch := range slices.Chunk(notes, 1000) {
+	// Under the race detector on a busy machine, a large batch takes so long that the nodes report a hung disk.
+	for batch := range slices.Chunk(notes, 100) {
 		c.WaitPublished(c.Ack("leeds", batch...))
 	}
 	cl := c.As("leeds", nodetest.OtherDealer)

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/api"
+	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
@@ -122,8 +124,11 @@ func TestAMemberNamedLikeAGovernorCannotBlockADecision(t *testing.T) {
 		typ := []string{"role.granted/1", "role.revoked/1"}[i%2]
 		nodetest.Must(t, admin.Add(typ, jcs.Make().With("actor", jcs.Text("a")).With("role", jcs.Text("support"))))
 	}
-	answer, err := dealer.SubmitAgain(t.Context(), admin.Notes...)
-	nodetest.Must(t, err)
+	var answer *client.SubmitAnswer
+	for batch := range slices.Chunk(admin.Notes, 100) { // each must be applied within one request's time limit
+		answer, err = dealer.SubmitAgain(t.Context(), batch...)
+		nodetest.Must(t, err)
+	}
 	if last := answer.Records[len(answer.Records)-1]; last.Error == nil || last.Error.Code != "history_share" {
 		t.Fatalf("the quota is not used up: %v", last.Error)
 	}
