@@ -62,13 +62,22 @@ func TestDiskRollback(t *testing.T) {
 			}
 			lead(c, "turin")
 			c.Eventually("lyon to catch up", func() bool { at, _ := c.Nodes["lyon"].TreeHead(); return at >= size })
-			wrong := root
-			wrong[3] ^= 1
-			_, err = askCosign(c, "turin", "lyon", c.Checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)
-			// If the log has grown meanwhile, lyon refuses the checkpoint for its size before it compares the root.
-			if grown := c.Nodes["lyon"].LastCosigned() > size; !grown || fault.Code(err) != "old_size" {
-				nodetest.WantCode(t, err, "root_mismatch")
-			}
+			// If the log has grown meanwhile, lyon refuses the checkpoint for its size before it compares the root. The
+			// request is then repeated for the newer size.
+			c.Eventually("lyon to compare the root", func() bool {
+				wrong := root
+				wrong[3] ^= 1
+				_, err = askCosign(c, "turin", "lyon", c.Checkpoint(size, wrong, "turin", "turin"), c.Nodes["turin"].Consistency)
+				newer := c.Nodes["lyon"].LastCosigned()
+				if fault.Code(err) != "old_size" || newer <= size {
+					return true
+				}
+				size = newer
+				root, err = c.Nodes["turin"].RootAt(size)
+				nodetest.Must(t, err)
+				return false
+			})
+			nodetest.WantCode(t, err, "root_mismatch")
 			c.Ack("leeds", c.Reading(nodetest.NewVIN(), 60_000))
 			c.WaitAgreed()
 		})
