@@ -27,7 +27,7 @@ help: ## list the targets
 build: bin/checker.html ## build bin/milepost and the browser verification page
 	@GOGC=400 $(GO) build -o $(BIN) ./cmd/milepost
 
-bin/checker.html: go.mod $(shell find certs record verify internal/locale cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
+bin/checker.html: go.mod $(shell find certs record verify internal cmd/checker -type f ! -name '*_test.go' ! -path '*/testdata/*')
 	@mkdir -p bin && GO="$(GO)" $(GO) run ./cmd/checker $@
 
 demo: build ## run four nodes, verify a vehicle history offline and detect forgeries
