@@ -10,7 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/workshop"
 )
 
-// build creates the services of the areas from the bottom up, and lists the features. A feature stands after those
+// build creates the services of the areas from the bottom up, and lists the features. A feature comes after those
 // whose data it builds on.
 func (d *Desk) build(cfg platform.Config, checker bool) {
 	platformArea := platform.New(cfg)

@@ -25,7 +25,7 @@ type todayPages struct{ *Desk }
 //go:embed assets/today
 var todayAssets embed.FS
 
-// today is the staff's home page. It stands above the areas, because it shows work from all of them.
+// today is the staff's home page. It belongs to no area, because it shows work from several.
 func today(d *Desk) platform.Feature {
 	p := todayPages{d}
 	return platform.Feature{
