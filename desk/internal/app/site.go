@@ -1,10 +1,8 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform"
@@ -43,15 +41,16 @@ func (d *Desk) site(accounts *auth.Service, share func(platform.Feature) platfor
 	var all platform.Site
 	for _, feature := range d.Features {
 		all.Menu = append(all.Menu, share(feature).Menu...)
+		all.Tabs = append(all.Tabs, share(feature).Tabs...)
 		all.Routes = append(all.Routes, share(feature).Routes...)
 		all.Endpoints = append(all.Endpoints, share(feature).Endpoints...)
 	}
-	slices.SortStableFunc(all.Menu, func(a, b ui.MenuItem) int { return cmp.Compare(a.Position, b.Position) })
 	endpoints := api.Site{Tokens: d.Tokens, User: accounts.Principal, Log: d.Logger}
 	return ui.Config{
 		Routes:       append(all.Routes, endpoints.Routes(all.Endpoints)...),
 		Templates:    d.templates,
 		Menu:         all.Menu,
+		Tabs:         all.Tabs,
 		Authenticate: accounts.Authenticate,
 		HostKinds:    func(ctx context.Context) []string { return d.Log.Host(ctx).Kinds },
 		Host: func(ctx context.Context) (string, *time.Location) {

@@ -33,7 +33,10 @@ func today(d *Desk) platform.Feature {
 		Assets: todayAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{
-				{Position: 10, Section: "today", Label: i18n.M("menu.today"), URL: "/", Permission: authz.ViewVisits},
+				{
+					Position: 10, Section: "today", Icon: "home",
+					Label: i18n.M("menu.today"), URL: "/", Permission: authz.ViewVisits,
+				},
 			},
 			Routes: []ui.Route{
 				ui.Handle("GET /{$}", authz.OwnAccount, p.show),

@@ -25,8 +25,8 @@ func Casework(a *Area) platform.Feature {
 		Assets:      caseAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 60, Section: "cases", Label: i18n.M("menu.cases"), URL: "/cases",
-				Permission: authz.ViewCases,
+				Position: 60, Section: "cases", Icon: "shield",
+				Label: i18n.M("menu.cases"), URL: "/cases", Permission: authz.ViewCases,
 			}},
 			Routes: casePages{a}.routes(),
 		},
@@ -40,8 +40,8 @@ func Oversight(a *Area) platform.Feature {
 		Assets: oversightAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 50, Section: "members", Label: i18n.M("menu.members"), URL: "/members",
-				Permission: authz.ViewReports, Kinds: []string{"AUD"},
+				Position: 50, Section: "members", Icon: "chart",
+				Label: i18n.M("menu.members"), URL: "/members", Permission: authz.ViewReports, Kinds: []string{"AUD"},
 			}},
 			Routes: oversightPages{a}.routes(),
 		},

@@ -37,10 +37,13 @@ func Portal(a *Area) platform.Feature {
 		Assets:      portalAssets,
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{
-				{Position: 10, Section: "home", Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal},
 				{
-					Position: 50, Section: "settings", Label: i18n.M("portal.settings"), URL: "/settings",
-					Permission: authz.UsePortal,
+					Position: 10, Section: "home", Icon: "home",
+					Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal,
+				},
+				{
+					Position: 80, Group: ui.GroupOther, Section: "settings", Icon: "settings",
+					Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal,
 				},
 			},
 			Routes: slices.Concat(
@@ -59,8 +62,8 @@ func Fleets(a *Area) platform.Feature {
 		Assets:      fleetAssets,
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 20, Section: "fleet", Label: i18n.M("menu.fleet"), URL: "/fleet",
-				Permission: fleets.ViewFleet,
+				Position: 20, Section: "fleet", Icon: "chart",
+				Label: i18n.M("menu.fleet"), URL: "/fleet", Permission: fleets.ViewFleet,
 			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /fleet", fleets.ViewFleet, p.showReport),
@@ -111,8 +114,8 @@ func Damage(a *Area) platform.Feature {
 			ui.Handle("POST /damage/{report}/claim", authz.OpenCases, p.claimDamage))},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 30, Section: "damage", Label: i18n.M("menu.damage"), URL: "/damage",
-				Permission: authz.RequestService,
+				Position: 30, Section: "damage", Icon: "shield",
+				Label: i18n.M("menu.damage"), URL: "/damage", Permission: authz.RequestService,
 			}},
 			Routes: append(p.damageRoutes(authz.RequestService),
 				ui.Handle("GET /cars/{vin}/damage", authz.RequestService, blank(p.renderDamageForm)),
@@ -136,8 +139,8 @@ func Help(a *Area) platform.Feature {
 		Assets:      helpAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 100, Section: "help", Label: i18n.M("menu.tickets"), URL: "/tickets",
-				Permission: helpdesk.AnswerTickets, Kinds: []string{"DLR", "MFR"},
+				Position: 100, Group: ui.GroupOther, Section: "help", Icon: "message",
+				Label: i18n.M("menu.tickets"), URL: "/tickets", Permission: helpdesk.AnswerTickets, Kinds: []string{"DLR", "MFR"},
 			}},
 			Routes: append(p.sharedRoutes(helpdesk.AnswerTickets),
 				ui.Handle("GET /help/{id}", helpdesk.AnswerTickets, ui.Show(articlePage{p})),
@@ -146,7 +149,10 @@ func Help(a *Area) platform.Feature {
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{
-				{Position: 70, Section: "help", Label: i18n.M("menu.help"), URL: "/help", Permission: authz.UsePortal},
+				{
+					Position: 70, Group: ui.GroupOther, Section: "help", Icon: "message",
+					Label: i18n.M("menu.help"), URL: "/help", Permission: authz.UsePortal,
+				},
 			},
 			Routes: append(p.sharedRoutes(authz.UsePortal),
 				ui.Handle("POST /tickets", authz.UsePortal, ui.Post(ticketsPage{p})).WithUploads(maxTicketUpload)),

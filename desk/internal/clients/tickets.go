@@ -110,7 +110,7 @@ func (p helpPages) ticketStatus(ticket helpdesk.Ticket) ui.Cell {
 	case ticket.Overdue(p.Now()):
 		return ui.Cell{Tone: "bad", Text: i18n.M("ticket.overdue", "due", ticket.Due)}
 	case ticket.State == helpdesk.Open:
-		return ui.Cell{Tone: "wait none", Text: i18n.M("ticket.due", "due", ticket.Due)}
+		return ui.Cell{Tone: "none", Text: i18n.M("ticket.due", "due", ticket.Due)}
 	}
 	return ui.Cell{Tone: "good", Text: i18n.M("ticket." + string(ticket.State))}
 }

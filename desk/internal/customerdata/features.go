@@ -72,8 +72,8 @@ func Flows(a *Area) platform.Feature {
 		Assets: flowAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 120, Section: "flows", Label: i18n.M("flows.title"), URL: "/flows",
-				Permission: authz.UseFunction,
+				Position: 120, Group: ui.GroupData, Section: "flows", Icon: "exchange",
+				Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction,
 			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /flows", authz.UseFunction, p.listFlows),
@@ -177,8 +177,8 @@ func Segments(a *Area) platform.Feature {
 		Assets: segmentAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 130, Section: "segments", Label: i18n.M("segments.title"), URL: "/segments",
-				Permission: authz.UseFunction,
+				Position: 130, Group: ui.GroupData, Section: "segments", Icon: "filter",
+				Label: i18n.M("segments.title"), URL: "/segments", Permission: authz.UseFunction,
 			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /segments", authz.UseFunction, p.listSegments),

@@ -60,7 +60,7 @@ func deliveryCell(d handovers.Delivery) ui.Cell {
 	case handovers.Stopped:
 		return ui.Cell{Tone: "warn", Text: i18n.Value(d.At), Detail: d.State.Label()}
 	}
-	return ui.Cell{Tone: "wait none", Text: i18n.Value(d.At), Detail: d.State.Label()}
+	return ui.Cell{Tone: "none", Text: i18n.Value(d.At), Detail: d.State.Label()}
 }
 
 func lastDeliveryCell(f handovers.Flow) ui.Cell {

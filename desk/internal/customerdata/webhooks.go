@@ -102,7 +102,7 @@ func destinationRow(d webhooks.Destination) []ui.Cell {
 	if d.Stopped {
 		state = ui.Cell{Tone: "bad", Text: i18n.M("webhooks.stopped")}
 	} else if d.Pending {
-		state = ui.Cell{Tone: "wait none", Text: i18n.M("webhooks.pending")}
+		state = ui.Cell{Tone: "none", Text: i18n.M("webhooks.pending")}
 	}
 	return []ui.Cell{{Text: destinationLabel(d)}, {Text: i18n.Value(topics)}, state}
 }

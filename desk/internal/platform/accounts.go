@@ -25,8 +25,8 @@ func Accounts(a *Area) Feature {
 		Assets:      accountAssets,
 		Staff: Site{
 			Menu: []ui.MenuItem{{
-				Position: 140, Section: "people", Label: i18n.M("menu.people"), URL: "/people",
-				Permission: authz.ManageAccounts,
+				Position: 140, Group: ui.GroupOther, Section: "people", Icon: "person",
+				Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts,
 			}},
 			Routes: staff.staffRoutes(),
 		},

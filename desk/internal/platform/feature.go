@@ -24,6 +24,8 @@ type Feature struct {
 // Site is a feature's share of the staff site or the portal.
 type Site struct {
 	Menu      []ui.MenuItem
+	Tabs      []ui.MenuItem // pages that appear as tabs of a section of the menu
 	Routes    []ui.Route
 	Endpoints []api.Endpoint
+	Todos     []ui.TodoSource // contributions to the home page's list of things that await the user
 }

@@ -107,8 +107,8 @@ func Status(a *Area) Feature {
 		Assets:      statusAssets,
 		Staff: Site{
 			Menu: []ui.MenuItem{{
-				Position: 150, Section: "status", Label: i18n.M("menu.status"), URL: "/status",
-				Permission: status.ViewStatus,
+				Position: 150, Group: ui.GroupOther, Section: "status", Icon: "chart",
+				Label: i18n.M("menu.status"), URL: "/status", Permission: status.ViewStatus,
 			}},
 			Routes: []ui.Route{ui.Handle("GET /status", status.ViewStatus, statusPage{a}.show)},
 		},

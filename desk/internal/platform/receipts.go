@@ -31,7 +31,7 @@ func anchorCell(event receipts.Event) ui.Cell {
 	if event.Anchored() {
 		return ui.Cell{Tone: "good", Text: i18n.M("receipts.anchored")}
 	}
-	return ui.Cell{Tone: "wait none", Text: i18n.M("receipts.pending")}
+	return ui.Cell{Tone: "none", Text: i18n.M("receipts.pending")}
 }
 
 func (p receiptPages) listReceipts(r *ui.Request) error {

@@ -42,8 +42,8 @@ func Customers(a *Area) platform.Feature {
 		Assets:      customerAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 80, Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers",
-				Permission: authz.ViewCustomers, Kinds: []string{"DLR", "PTI", "INS", "FIN", "FLT"},
+				Position: 24, Section: "customers", Icon: "person",
+				Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers, Kinds: []string{"DLR", "PTI", "INS", "FIN", "FLT"},
 			}},
 			Routes: customerPages{a}.routes(),
 		},
@@ -93,8 +93,8 @@ func Vehicles(a *Area, checker bool) platform.Feature {
 		Assets:      vehicleAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 70, Section: "cars", Label: i18n.M("menu.cars"), URL: "/cars",
-				Permission: authz.ViewVehicles,
+				Position: 22, Section: "cars", Icon: "vehicle",
+				Label: i18n.M("menu.cars"), URL: "/cars", Permission: authz.ViewVehicles,
 			}},
 			Routes: p.routes(),
 		},
@@ -115,8 +115,8 @@ func Records(a *Area) platform.Feature {
 		Assets: recordAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 30, Section: "record", Label: i18n.M("menu.record"), URL: "/record",
-				Permission: recording.RecordReadings,
+				Position: 30, Section: "record", Icon: "edit",
+				Label: i18n.M("menu.record"), URL: "/record", Permission: recording.RecordReadings,
 			}},
 			Routes: recordPages{a}.routes(),
 		},
@@ -135,8 +135,8 @@ func Recalls(a *Area) platform.Feature {
 		Assets:      recallAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 40, Section: "recalls", Label: i18n.M("menu.recalls"), URL: "/recalls",
-				Permission: authz.ViewReports, Kinds: []string{"MFR"},
+				Position: 40, Section: "recalls", Icon: "calendar",
+				Label: i18n.M("menu.recalls"), URL: "/recalls", Permission: authz.ViewReports, Kinds: []string{"MFR"},
 			}},
 			Routes: recallPages{a}.routes(),
 		},

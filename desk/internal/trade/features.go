@@ -38,15 +38,15 @@ func Billing(a *Area) platform.Feature {
 		Assets:      billingAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 90, Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing",
-				Permission: authz.ManageBilling, Kinds: sellers,
+				Position: 90, Group: ui.GroupTrade, Section: "billing", Icon: "document",
+				Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ManageBilling, Kinds: sellers,
 			}},
 			Routes: p.staffRoutes(),
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 60, Section: "billing", Label: i18n.M("menu.billing"), URL: "/billing",
-				Permission: authz.ViewInvoices,
+				Position: 60, Group: ui.GroupTrade, Section: "billing", Icon: "document",
+				Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices,
 			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
 				ui.Handle("GET /billing", authz.ViewInvoices, ui.Show(statementPage{p}))),
@@ -91,15 +91,15 @@ func Parts(a *Area) platform.Feature {
 		Assets: partsAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 110, Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts",
-				Permission: parts.ViewParts, Kinds: sellers,
+				Position: 80, Group: ui.GroupTrade, Section: "parts", Icon: "parts",
+				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts, Kinds: sellers,
 			}},
 			Routes: append(p.sharedRoutes(), p.staffRoutes()...), Endpoints: endpoints,
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 40, Section: "parts", Label: i18n.M("parts.menu"), URL: "/parts",
-				Permission: parts.ViewParts,
+				Position: 40, Group: ui.GroupTrade, Section: "parts", Icon: "parts",
+				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts,
 			}},
 			Routes: p.sharedRoutes(), Endpoints: endpoints,
 		},

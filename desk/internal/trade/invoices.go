@@ -84,7 +84,7 @@ func (p billingPages) statusCell(d billing.Document) ui.Cell {
 	case d.Overdue(p.Now()):
 		return ui.Cell{Tone: "bad", Text: i18n.M("billing.overdue", "amount", owed)}
 	}
-	return ui.Cell{Tone: "wait none", Text: i18n.M("billing.due", "amount", owed, "due", i18n.Day(d.Due))}
+	return ui.Cell{Tone: "none", Text: i18n.M("billing.due", "amount", owed, "due", i18n.Day(d.Due))}
 }
 
 func (p billingPages) documentTable(r *ui.Request, documents store.Page[billing.Document]) ui.Table {

@@ -24,8 +24,8 @@ func Visits(a *Area) platform.Feature {
 		Assets:      visitAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 20, Section: "visit", Label: i18n.M("menu.visit"), URL: "/visit",
-				Permission: authz.EnterVisits, Kinds: []string{"DLR"},
+				Position: 20, Section: "visit", Icon: "spanner",
+				Label: i18n.M("menu.visit"), URL: "/visit", Permission: authz.EnterVisits, Kinds: []string{"DLR"},
 			}},
 			Routes: visitPages{a}.routes(),
 		},

@@ -134,7 +134,7 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 		vehicles.Software(history))
 	for _, due := range vehicles.Due(history, km) {
 		text := i18n.M("visit.due", "item", due.Label, "status", due.Value)
-		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "wait none"), Text: text, Detail: due.Detail})
+		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "none"), Text: text, Detail: due.Detail})
 	}
 	return facts
 }

@@ -33,7 +33,7 @@ func (n *NextStep) Tone() string {
 	case n.Mine:
 		return "warn"
 	}
-	return "wait none"
+	return "none"
 }
 
 // Deadline is a due date with an explanation of the rule that sets it.

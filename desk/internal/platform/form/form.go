@@ -70,6 +70,8 @@ const (
 	Select     Kind = "select"
 	File       Kind = "file"
 	Hidden     Kind = "hidden"
+	Search     Kind = "search"
+	Colour     Kind = "color"
 )
 
 // MaxTextArea is the length limit of a TextArea field, in characters.

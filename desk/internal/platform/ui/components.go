@@ -39,7 +39,7 @@ func (r *Request) PagerAt(path, param, nextCursor string) Pager {
 
 // notice is the data of the "notice" template.
 type notice struct {
-	Tone       string // good, warn, bad or none
+	Tone       string // good, warn, bad, info or none
 	Heading    string
 	Paragraphs []string
 }

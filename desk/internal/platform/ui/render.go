@@ -29,7 +29,10 @@ type layoutView struct {
 	Languages []i18n.Language
 	Session   *authz.Session
 	Remaining Remaining
-	Menu      []MenuItem
+	Frame     Frame
+	Menu      []menuSection
+	BottomBar []Link
+	Tabs      Tabs
 }
 
 // Remaining is the time left in a session, in seconds.
@@ -58,10 +61,11 @@ func (r *Request) Render(status int, page Page, data any) error {
 		Language: r.Printer.Language, Languages: i18n.Languages,
 		Session: r.Session, Remaining: r.Remaining(),
 	}
-	for _, item := range r.server.Menu {
-		if r.Principal.Can(item.Permission) && (item.Kinds == nil || r.HostIs(item.Kinds...)) {
-			view.Menu = append(view.Menu, item)
-		}
+	view.Menu, view.BottomBar = r.menu(page.Section)
+	view.Tabs = r.sectionTabs(page.Section)
+	if r.server.Frame != nil {
+		view.Frame = r.server.Frame(r)
+		view.HostName = cmp.Or(view.Frame.Brand.Name, view.HostName)
 	}
 	parsed, err := r.server.Templates.get(page.Template, r.Printer)
 	if err != nil {

@@ -19,6 +19,7 @@ type Config struct {
 	Routes    []Route
 	Templates *Templates
 	Menu      []MenuItem
+	Tabs      []MenuItem // see Request.sectionTabs
 
 	// CookieName is the prefix of the site's cookie names. It defaults to "desk".
 	CookieName string
@@ -34,18 +35,11 @@ type Config struct {
 	// HostKinds returns the host member's kinds, such as DLR (dealer). Optional.
 	HostKinds func(context.Context) []string
 
+	// Frame, if set, supplies the parts of the layout that depend on stored data.
+	Frame func(*Request) Frame
+
 	Now func() time.Time
 	Log *slog.Logger
-}
-
-// MenuItem is an entry in the main menu. It is shown to users who have its permission.
-type MenuItem struct {
-	Position   int    // items are sorted by this number
-	Section    string // matches Page.Section
-	Label      i18n.Message
-	URL        string
-	Permission authz.Permission
-	Kinds      []string // limits the item to these kinds of member; optional
 }
 
 const contentSecurityPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; " +
@@ -64,8 +58,8 @@ func NewHandler(cfg Config) http.Handler {
 	if cfg.Static != nil {
 		cfg.Static(pages)
 	}
-	pages.Handle("GET /desk.css", staticBundle(".css", "text/css; charset=utf-8"))
-	pages.Handle("GET /desk.js", staticBundle(".js", "text/javascript; charset=utf-8"))
+	pages.Handle("GET /desk.css", serveBundle(styles, "text/css; charset=utf-8"))
+	pages.Handle("GET /desk.js", serveBundle(scripts, "text/javascript; charset=utf-8"))
 	pages.Handle("/", s.handler(HandlePublic("/", func(*Request) error { return ErrNotFound })))
 
 	protection := http.NewCrossOriginProtection()

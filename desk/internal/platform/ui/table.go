@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,18 @@ type Table struct {
 	Columns []Column
 	Rows    [][]Cell
 	Pager   Pager
+	Empty   string // replaces a table without rows; see Or
+}
+
+// Or returns the table with the text that is shown if it has no rows. The text should say what to do next.
+func (t Table) Or(empty string) Table {
+	t.Empty = empty
+	return t
+}
+
+// IsNumeric reports whether a column holds numbers, which are aligned to the right.
+func (t Table) IsNumeric(column int) bool {
+	return slices.ContainsFunc(t.Rows, func(row []Cell) bool { return column < len(row) && row[column].Numeric })
 }
 
 // Column is a table heading.
@@ -27,7 +40,9 @@ type Column struct {
 type Cell struct {
 	Text, Detail i18n.Message
 	URL          string
-	Tone         string // status icon
+	Tone         string // shows the text as a badge, or puts an icon before a link
+	Plate        string // number plate, shown before the text
+	Numeric      bool
 }
 
 // TextCell returns a cell with text that needs no translation.
@@ -85,7 +100,10 @@ func NewTable(pager Pager, headings ...i18n.Message) Table {
 }
 
 // MoneyCell returns a cell with an amount.
-func MoneyCell(amount scalar.Amount) Cell { return Cell{Text: i18n.Value(amount)} }
+func MoneyCell(amount scalar.Amount) Cell { return Cell{Text: i18n.Value(amount), Numeric: true} }
+
+// NumberCell returns a cell with a count.
+func NumberCell(n int64) Cell { return Cell{Text: i18n.Value(n), Numeric: true} }
 
 // DayCell returns a cell with a day that is given as YYYY-MM-DD.
 func DayCell(day string) Cell { return Cell{Text: i18n.Value(i18n.Day(day))} }

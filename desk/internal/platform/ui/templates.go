@@ -1,14 +1,11 @@
 package ui
 
 import (
-	"bytes"
-	"crypto/sha256"
 	"embed"
 	"fmt"
 	"html/template"
 	"io/fs"
 	"maps"
-	"net/http"
 	"net/url"
 	"path"
 	"regexp"
@@ -38,7 +35,11 @@ type templateKey struct {
 	language   i18n.Language
 }
 
-var definition = regexp.MustCompile(`\{\{-? *(?:define|block) "([^"]+)"`)
+var (
+	definition = regexp.MustCompile(`\{\{-? *(?:define|block) "([^"]+)"`)
+	// indentation is removed from templates, because it would be a third of a long table's bytes.
+	indentation = regexp.MustCompile(`\n\s+`)
+)
 
 // ReadTemplates collects the *.html files of the sources, at any depth. Every page can use the templates that are
 // defined in a directory named partials. Any other file is a page, and defines "main". Nothing overrides anything
@@ -52,6 +53,7 @@ func ReadTemplates(sources ...fs.FS) (*Templates, error) {
 				return err
 			}
 			text, err := fs.ReadFile(source, file)
+			text = indentation.ReplaceAll(text, []byte("\n"))
 			switch {
 			case path.Base(path.Dir(file)) == "partials":
 				t.partials = append(t.partials, string(text))
@@ -124,25 +126,8 @@ func templateFuncs(p *i18n.Printer) template.FuncMap {
 		"rfc3339":    func(t time.Time) string { return t.In(p.Zone).Format(time.RFC3339) },
 		"pathEscape": url.PathEscape,
 		"notice":     newNotice,
+		"badge":      func(tone, text string) Cell { return Cell{Tone: tone, Text: i18n.Raw(text)} },
+		"iconPath":   iconPath,
 		"qr":         newQRCode,
 	}
-}
-
-// staticBundle returns a handler that serves all static files with the given extension, concatenated into one
-// response.
-func staticBundle(extension, contentType string) http.Handler {
-	var bundle []byte
-	// Errors are ignored, because listing and reading embedded files cannot fail.
-	paths, _ := fs.Glob(files, "static/*"+extension)
-	for _, path := range paths {
-		data, _ := files.ReadFile(path)
-		bundle = append(bundle, data...)
-	}
-	etag := fmt.Sprintf(`"%x"`, sha256.Sum256(bundle))
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", contentType)
-		w.Header().Set("Cache-Control", "no-cache")
-		w.Header().Set("ETag", etag)
-		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(bundle))
-	})
 }

@@ -74,7 +74,7 @@ func ApplicationForm(kind Kind) form.Spec {
 		spec.Fields = append(spec.Fields, companyFields()...)
 	}
 	for _, code := range documents[kind] {
-		spec.Facts = append(spec.Facts, form.Fact{Tone: "wait none", Text: documentLabel(code)})
+		spec.Facts = append(spec.Facts, form.Fact{Tone: "none", Text: documentLabel(code)})
 		spec.Fields = append(spec.Fields,
 			form.Field{Name: intake.FilePrefix + code, Kind: form.File, Label: documentLabel(code), Required: true})
 	}

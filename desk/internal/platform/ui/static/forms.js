@@ -68,10 +68,9 @@ if (showPassword) {
   });
 }
 
-// Filters apply as soon as they change.
-for (const form of document.querySelectorAll('.filters')) {
-  form.querySelector('button').hidden = true;
-  form.addEventListener('change', () => form.requestSubmit());
+// A filter applies as soon as an option is chosen. Typed filters wait for Enter or the button.
+for (const select of document.querySelectorAll('.filters select')) {
+  select.addEventListener('change', () => select.form.requestSubmit());
 }
 
 // After a change of language, return to the draft if one has been started on this page.

@@ -44,8 +44,8 @@ if (document.getElementById('visit')) {
       document.getElementById('km').value = button.value;
       document.getElementById('km').focus();
     } else if (button.name === 'more' || button.name === 'recall') {
-      const current = form.querySelectorAll('#lines .line');
-      page.querySelectorAll('#lines .line').forEach((line, i) => {
+      const current = form.querySelectorAll('#lines .work-line');
+      page.querySelectorAll('#lines .work-line').forEach((line, i) => {
         const campaign = (row) => row.querySelector('[name^=campaign]').value;
         if (!current[i]) document.getElementById('lines').append(line);
         else if (campaign(line) !== campaign(current[i])) current[i].replaceWith(line);
