@@ -97,6 +97,7 @@ type Config struct {
 	Each     func(id string, c *node.Config) // optional hook to adjust each node's configuration
 	Timeout  string                          // Raft timeout (default "1s")
 	LastWord func(*cluster.Cluster)          // optional hook to adjust the cluster before bootstrap
+	Now      func() time.Time                // clock of all nodes and administrators; nil selects time.Now
 }
 
 // Cluster is a running cluster.
@@ -110,6 +111,9 @@ type Cluster struct {
 func New(cfg Config) (*Cluster, error) {
 	if cfg.Text == "" {
 		cfg.Text = Example
+	}
+	if cfg.Now == nil {
+		cfg.Now = time.Now
 	}
 	c, err := cluster.ParseCluster([]byte(cfg.Text))
 	if err != nil {
@@ -139,7 +143,7 @@ func New(cfg Config) (*Cluster, error) {
 	if cfg.LastWord != nil {
 		cfg.LastWord(c)
 	}
-	if _, err := cluster.Found(c, time.Now()); err != nil {
+	if _, err := cluster.Found(c, cfg.Now()); err != nil {
 		return nil, err
 	}
 	return &Cluster{Cluster: c, Nodes: map[string]*node.Node{}, cfg: cfg}, nil
@@ -179,7 +183,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 func (c *Cluster) Run(id string) error {
 	own := *c.Cluster // give each node its own copy, as on separate machines
 	own.Nodes = slices.Clone(own.Nodes)
-	cfg := node.Config{Cluster: &own, ID: id, Log: c.cfg.Log}
+	cfg := node.Config{Cluster: &own, ID: id, Log: c.cfg.Log, Now: c.cfg.Now}
 	if cfg.Log != nil {
 		cfg.Log = cfg.Log.With("node", id)
 	}

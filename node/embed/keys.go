@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
@@ -58,7 +57,7 @@ func (c *Cluster) administer(ctx context.Context, name, typ string, body jcs.Val
 	if err != nil {
 		return err
 	}
-	now := time.Now()
+	now := c.cfg.Now()
 	id, err := record.NewUUIDv7(now, rand.Reader)
 	if err != nil {
 		return err
