@@ -19,7 +19,8 @@ const (
 	cursorSetting   = "feed_cursor"
 	standingSetting = "feed_standing" // stores the member attributes that determine read rights
 
-	batchSize   = 200 // changes or vehicles per transaction
+	batchSize   = 200    // vehicles per transaction
+	maxBacklog  = 10_000 // changes that are applied together
 	feedTimeout = 15 * time.Second
 )
 
@@ -67,13 +68,16 @@ func (m *Model) applyNextPage(ctx context.Context) (node *client.Client, more bo
 	var page *client.ChangesAnswer
 	err = m.cfg.Log.DoWithin(ctx, feedTimeout, func(ctx context.Context, candidate *client.Client) (err error) {
 		node = candidate
-		page, err = node.Changes(ctx, client.Page{After: cursor, Limit: batchSize})
+		page, err = node.Changes(ctx, client.Page{After: cursor, Limit: client.MaxPage})
 		return err
 	})
 	if cursor != "" && (fault.Code(err) == "cursor_foreign" || logclient.IsForbidden(err)) {
 		return node, true, m.cfg.DB.Update(ctx, Reset) // the log was recovered, or the member was suspended
 	}
 	if err != nil || page.Next == cursor {
+		return node, false, err
+	}
+	if err := extendPage(ctx, node, page); err != nil {
 		return node, false, err
 	}
 	if slices.ContainsFunc(page.Changes, m.concernsMembership) {
@@ -84,15 +88,38 @@ func (m *Model) applyNextPage(ctx context.Context) (node *client.Client, more bo
 	return node, page.More, m.applyPage(ctx, node, page)
 }
 
+// extendPage appends the following pages of a backlog, so that a vehicle that appears in several is read only once.
+func extendPage(ctx context.Context, node *client.Client, page *client.ChangesAnswer) error {
+	for page.More && len(page.Changes) < maxBacklog {
+		next, err := retry(ctx, func() (*client.ChangesAnswer, error) {
+			ctx, cancel := context.WithTimeout(ctx, feedTimeout)
+			defer cancel()
+			return node.Changes(ctx, client.Page{After: page.Next, Limit: client.MaxPage})
+		})
+		if err != nil {
+			return err
+		}
+		page.Changes, page.Next, page.More = append(page.Changes, next.Changes...), next.Next, next.More
+	}
+	return nil
+}
+
+// applyPage stores the changed vehicles in batches. It commits the cursor with the last batch, so that an interruption
+// loses no change.
 func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client.ChangesAnswer) error {
 	var vins []string
+	listed := map[string]bool{}
 	for _, change := range page.Changes {
-		if vin, ok := vehicleOf(change.Subject); ok && !slices.Contains(vins, vin) {
-			vins = append(vins, vin)
+		if vin, ok := vehicleOf(change.Subject); ok && !listed[vin] {
+			vins, listed[vin] = append(vins, vin), true
 			m.Invalidate(vin)
 		}
 	}
-	snapshots, err := m.fetchSnapshots(ctx, node, vins)
+	lastBatch := max(len(vins)-batchSize, 0)
+	if err := m.refresh(ctx, node, vins[:lastBatch]); err != nil {
+		return err
+	}
+	snapshots, err := m.fetchSnapshots(ctx, node, vins[lastBatch:])
 	if err != nil {
 		return err
 	}
