@@ -10,6 +10,24 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
+// hireStaff creates the accounts of all staff roles.
+func hireStaff(w *world) {
+	for _, r := range roles {
+		if w.err == nil && r.role.IsStaff() {
+			w.register(w.join(r.ID, 0))
+		}
+	}
+}
+
+// inviteColleagues adds two accounts whose keys are not yet registered, so that the administrator has a task to
+// complete.
+func inviteColleagues(w *world) {
+	w.today(func() {
+		w.addAccount(garage, authz.Principal{Name: "Apprentice", Role: authz.Workshop})
+		w.addAccount(garage, authz.Principal{Name: "Deputy manager", Role: authz.Administrator})
+	})
+}
+
 // join creates the account for one of the demo's roles. Pass 0 as the client ID for a staff account.
 func (w *world) join(id string, client int64) user {
 	r := roles[slices.IndexFunc(roles, func(r role) bool { return r.ID == id })]

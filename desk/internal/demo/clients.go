@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
@@ -65,17 +66,30 @@ func (w *world) addCompany(member, name, street string, vins ...string) (id int6
 
 // admitOwner creates an account on the garage's portal for the customer who has an estimate to approve.
 func admitOwner(w *world) {
-	reception, car := w.users["reception"], vin(3)
-	d := reception.desk
-	registration, err := d.Customers.OfVehicle(w.ctx, reception.Principal, car)
-	if !w.check(err) {
-		return
-	}
-	admission := url.Values{"do": {"owner"}, "vins": {car}, "since": {day(-vehicleAge)}, "seen": {"registration", "identity"}}
-	_, err = d.Clients.Admit(w.ctx, reception.Principal, registration.Customer.ID, admission, i18n.English)
-	w.check(err)
-	w.join("owner", registration.Customer.ID)
-	w.notifyProgress(car)
+	w.today(func() {
+		reception, car := w.users["reception"], w.vehicle(ownersCar)
+		admission := url.Values{
+			"do": {"owner"}, "vins": {car.vin}, "since": {w.day(-vehicleAge)}, "seen": {"registration", "identity"},
+			"email": {car.owner.Email},
+		}
+		_, err := reception.desk.Clients.Admit(w.ctx, reception.Principal, car.customer, admission, i18n.English)
+		w.check(err)
+		w.join("owner", car.customer)
+		w.notifyProgress(car.vin)
+	})
+}
+
+// applyForAccess lets a customer apply for an account on the garage's portal.
+func applyForAccess(w *world) {
+	w.today(func() {
+		car := w.vehicle(1)
+		application := fill(form.View{ID: w.newID()},
+			"customer", car.owner.Name, "email", car.owner.Email, "phone", car.owner.Phone, "vins", car.vin)
+		application.Files = []form.Upload{
+			{Field: "file:registration", Data: placeholderPhoto()}, {Field: "file:identity", Data: placeholderPhoto()},
+		}
+		w.check(w.desks[garage].Clients.Apply(w.ctx, clientaccounts.Owner, application, i18n.French))
+	})
 }
 
 // notifyProgress tells a newly admitted client about a vehicle's existing repair orders.

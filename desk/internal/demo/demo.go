@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -31,7 +34,7 @@ type Config struct {
 }
 
 // world is a running demo. The functions that create its data pass their errors to the check method. After the first
-// error, the remaining steps do nothing.
+// error, the remaining steps do nothing. Only one goroutine may call check.
 type world struct {
 	ctx     context.Context
 	running *errgroup.Group
@@ -39,6 +42,12 @@ type world struct {
 	desks   map[string]*app.Desk // by member
 	users   map[string]user      // by role ID
 	err     error
+
+	timeline
+	systems   systems
+	random    *rand.Rand
+	vehicles  []*vehicle              // the garage's vehicles; see world.vehicle
+	followers []func(context.Context) // background work that starts once the clock has reached the present
 }
 
 // user is an account at a desk.
@@ -55,24 +64,33 @@ func (w *world) check(err error) bool {
 
 // Run serves the demo until ctx is cancelled.
 func Run(ctx context.Context, cfg Config) error {
+	return run(ctx, cfg, func(_ *world, url string) { cfg.Ready(url) })
+}
+
+func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err error) {
 	if err := i18n.Load(assets); err != nil {
+		return err
+	}
+	w := &world{desks: map[string]*app.Desk{}, users: map[string]user{}, random: rand.New(rand.NewPCG(1, 1))}
+	if err := w.rewind(); err != nil {
 		return err
 	}
 	starting, started := context.WithTimeout(ctx, time.Minute)
 	defer started()
-	log, err := embed.Start(starting, embed.Config{
-		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile),
+	w.log, err = embed.Start(starting, embed.Config{
+		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now,
 	})
 	if err != nil {
 		return err
 	}
-	defer log.Stop()
+	defer w.log.Stop()
 
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	w := &world{log: log, desks: map[string]*app.Desk{}, users: map[string]user{}}
 	w.running, w.ctx = errgroup.WithContext(ctx)
-	if w.start(cfg); w.err != nil {
+	if address := w.start(cfg); w.err == nil {
+		ready(w, address)
+	} else {
 		stop()
 	}
 	w.check(w.running.Wait())
@@ -82,7 +100,8 @@ func Run(ctx context.Context, cfg Config) error {
 	return w.err
 }
 
-func (w *world) start(cfg Config) {
+// start opens the desks and creates their data. It returns the URL of the page on which visitors choose a role.
+func (w *world) start(cfg Config) string {
 	if cfg.Page != nil {
 		w.startWebsite(cfg)
 	}
@@ -90,20 +109,44 @@ func (w *world) start(cfg Config) {
 		if w.err == nil && w.desks[r.member] == nil {
 			w.startDesk(cfg, r.member)
 		}
-		if w.err == nil && r.role.IsStaff() {
-			w.register(w.join(r.ID, 0))
-		}
+	}
+	if w.connectSystems(); w.err != nil {
+		return ""
+	}
+	defer w.systems.node.Close()
+	w.createHistory()
+	if w.err != nil {
+		return ""
+	}
+	for _, follow := range w.followers {
+		w.background(follow)
+	}
+	const preferredPort = 7490
+	listener, address := w.listen(preferredPort)
+	if w.err == nil {
+		w.serve(listener, w.chooser(address))
+	}
+	return address.String()
+}
+
+// createHistory plays the scenes. Meanwhile the desks only run their jobs: a desk that followed the log would read
+// each history again after every record.
+func (w *world) createHistory() {
+	// The scenes allocate much and retain little, so collecting less often saves time at a small cost in memory.
+	defer debug.SetGCPercent(debug.SetGCPercent(300))
+	ctx, stop := context.WithCancel(w.ctx)
+	var jobs sync.WaitGroup
+	defer jobs.Wait()
+	defer stop()
+	for _, d := range w.desks {
+		jobs.Go(func() { d.Jobs.Run(ctx) })
 	}
 	for _, scene := range scenes {
 		if w.err == nil {
 			scene(w)
 		}
 	}
-	const preferredPort = 7490
-	if listener, address := w.listen(preferredPort); w.err == nil {
-		w.serve(listener, w.chooser(address))
-		cfg.Ready(address.String())
-	}
+	w.play()
 }
 
 // listen opens the given port on the loopback interface. If the port is 0 or is in use, it chooses a free port.
@@ -146,11 +189,11 @@ func (w *world) startWebsite(cfg Config) {
 	}
 	site, err := web.New(web.Config{
 		Page: cfg.Page, Policy: policy, Dir: filepath.Join(cfg.Dir, "web"), Member: node.Identity(),
-		Nodes: []web.Node{{Address: node.Address, Pin: node.Pin()}}, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Nodes: []web.Node{{Address: node.Address, Pin: node.Pin()}}, Now: w.now, Log: slog.New(slog.DiscardHandler),
 	})
 	if w.check(err) {
 		w.log.Cluster.Website = address.String()
-		w.background(func(ctx context.Context) { site.Follow(ctx) })
+		w.followers = append(w.followers, func(ctx context.Context) { site.Follow(ctx) })
 		w.serve(listener, site.Handler())
 	}
 }
@@ -158,7 +201,7 @@ func (w *world) startWebsite(cfg Config) {
 func (w *world) startDesk(cfg Config, member string) {
 	listener, address := w.listen(0)
 	config := app.Config{
-		Cluster: w.log.Cluster, Member: member, URL: address.String(), Page: cfg.Page,
+		Cluster: w.log.Cluster, Member: member, URL: address.String(), Page: cfg.Page, Now: w.now,
 		Dir: filepath.Join(cfg.Dir, "desk", strings.ReplaceAll(member, "/", "_")),
 	}
 	var portal net.Listener
@@ -174,7 +217,7 @@ func (w *world) startDesk(cfg Config, member string) {
 		return
 	}
 	w.desks[member] = d
-	w.background(d.Run)
+	w.followers = append(w.followers, d.Run)
 	if w.serve(listener, d.Handler()); portal != nil {
 		w.serve(portal, d.PortalHandler())
 	}

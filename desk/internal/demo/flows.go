@@ -1,104 +1,176 @@
 package demo
 
 import (
-	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/factimport"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 )
 
-// exampleFacts holds one fact of each kind. Dates and the VIN are added where the kind has them.
-var exampleFacts = map[string]map[string]string{
-	"survey":       {"topic": "Workshop", "score": "3", "comment": "The car was ready two hours late."},
-	"campaign":     {"campaign": "Winter check", "segment": "Service due", "response": "Opened"},
-	"loyalty":      {"tier": "Silver", "points": "1200", "offer": "Free tyre storage"},
-	"service":      {"work": "Annual service", "mileage": "48200", "amount": "289.00 EUR"},
-	"online_order": {"product": "Roof bars", "status": "Paid", "amount": "179.00 EUR"},
-	"insurance":    {"product": "Comprehensive cover", "status": "Active", "amount": "640.00 EUR"},
-	"subscription": {"product": "Navigation", "mileage": "48950", "fault": "P0420"},
-	"finance":      {"product": "Lease", "status": "Active", "amount": "310.00 EUR"},
-	"sale":         {"model": "Clio", "dealer": "Garage de Lyon", "amount": "18900.00 EUR"},
-	"incentive":    {"title": "Spring trade-in bonus", "dealer": "Garage de Lyon", "amount": "500.00 EUR"},
-	"study":        {"title": "Waiting times", "topic": "Workshop", "summary": "Late returns lower satisfaction most."},
+// customerDataRoles lists the administrators of the desks that hold customer data.
+var customerDataRoles = []string{"administrator", "manufacturer_administrator"}
+
+// exampleFacts holds examples of each kind of fact. Dates, mileages and the VIN are added where the kind has them.
+var exampleFacts = map[string][]map[string]string{
+	"survey": {
+		{"topic": "Workshop", "score": "3", "comment": "The car was ready two hours late."},
+		{"topic": "Workshop", "score": "9", "comment": "Clear estimate, and no surprises on the invoice."},
+		{"topic": "Reception", "score": "8", "comment": "Friendly, but hard to reach by telephone."},
+		{"topic": "Workshop", "score": "2", "comment": "I had to come back for the same noise."},
+		{"topic": "Delivery", "score": "10", "comment": "Everything was explained."},
+	},
+	"campaign": {
+		{"campaign": "Winter check", "segment": "Service due", "response": "Opened"},
+		{"campaign": "Tyre offer", "segment": "Gold members", "response": "Booked"},
+		{"campaign": "Winter check", "segment": "Service due", "response": "None"},
+	},
+	"loyalty": {
+		{"tier": "Silver", "points": "1200", "offer": "Free tyre storage"},
+		{"tier": "Gold", "points": "3400", "offer": "Courtesy car"},
+		{"tier": "Gold", "points": "5150", "offer": "Free collection"},
+	},
+	"service": {
+		{"work": "Annual service", "amount": "219.70 EUR"}, {"work": "Two front tyres", "amount": "300.70 EUR"},
+		{"work": "Front brake discs and pads", "amount": "397.20 EUR"},
+	},
+	"online_order": {
+		{"product": "Roof bars", "status": "Paid", "amount": "179.00 EUR"},
+		{"product": "Floor mats", "status": "Paid", "amount": "49.00 EUR"},
+	},
+	"insurance": {
+		{"product": "Comprehensive cover", "status": "Active", "amount": "640.00 EUR"},
+		{"product": "Third-party cover", "status": "Active", "amount": "385.00 EUR"},
+	},
+	"subscription": {{"product": "Navigation", "fault": "P0420"}, {"product": "Remote services"}, {"product": "Navigation"}},
+	"finance": {
+		{"product": "Lease", "status": "Active", "amount": "310.00 EUR"},
+		{"product": "Loan", "status": "Active", "amount": "245.00 EUR"},
+	},
+	"sale": {{"dealer": "Garage de Lyon"}, {"dealer": "Garage de Lyon"}, {"dealer": "Officina di Torino"}},
+	"incentive": {
+		{"title": "Spring trade-in bonus", "dealer": "Garage de Lyon", "amount": "500.00 EUR"},
+		{"title": "Service plan bonus", "dealer": "Officina di Torino", "amount": "120.00 EUR"},
+	},
+	"study": {
+		{"title": "Waiting times", "topic": "Workshop", "summary": "Late returns lower satisfaction most."},
+		{"title": "Online booking", "topic": "Reception", "summary": "Most bookings are made after closing time."},
+	},
 }
 
-// handOver lets all ten business functions supply facts about the owner and some other customers, and runs every flow.
+// handOver lets all ten business functions supply facts about some owners, and runs every flow. It does so at the
+// garage, where each function has an account, and at the manufacturer.
 func handOver(w *world) {
-	admin := w.users["administrator"]
+	w.today(func() {
+		w.join("aftersales", 0)
+		for _, r := range functionRoles() {
+			w.users[r.ID] = w.addAccount(r.member, authz.Principal{Name: r.role.Label().String(), Role: r.role})
+		}
+		owners := []*vehicle{w.vehicle(ownersCar)}
+		for _, v := range w.vehicles[lastVan:] {
+			if v.wmi == makersWMI && len(owners) < 30 {
+				owners = append(owners, v)
+			}
+		}
+		for _, role := range customerDataRoles {
+			w.handOverAt(w.users[role], owners)
+		}
+	})
+}
+
+func (w *world) handOverAt(admin user, owners []*vehicle) {
 	d := admin.desk
-	w.join("aftersales", 0)
-	for _, r := range functionRoles() {
-		w.users[r.ID] = w.addAccount(r.member, authz.Principal{Name: r.role.Label().String(), Role: r.role})
-	}
-	owner, err := d.Customers.Get(w.ctx, admin.Principal, w.users["owner"].Client)
-	w.check(err)
-	people := []customers.Customer{owner}
-	for i, name := range []string{"Alice Exemple", "Bruno Exemple", "Chloé Exemple", "David Exemple", "Emma Exemple"} {
-		contact := customers.Contact{Name: name, Email: fmt.Sprintf("customer%d@demo.example", i)}
-		id, err := d.Customers.Add(w.ctx, admin.Principal, d.Customers.NewFormID(), contact)
-		w.check(err)
-		people = append(people, customers.Customer{ID: id, Contact: contact})
-	}
+	ids := make([]int64, len(owners))
+	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) (err error) {
+		for i, v := range owners {
+			if ids[i] = v.customer; err == nil && d.Member != garage {
+				ids[i], err = customers.Create(tx, admin.Principal, v.owner)
+			}
+		}
+		return err
+	}))
 	for _, kind := range slices.Sorted(maps.Keys(exampleFacts)) {
-		w.supplyFacts(kind, people)
+		supplier := admin
+		if d.Member == garage {
+			supplier = w.users[string(facts.Kinds[kind].Owner.Role())]
+		}
+		request := factimport.Request{Key: w.newID(), Kind: kind, Source: "demo"}
+		_, err := d.FactImports.Import(w.ctx, supplier.Principal, request, w.factRows(kind, owners))
+		w.check(err)
 	}
-	for _, person := range people {
-		w.giveConsents(person.ID)
+	for i, id := range ids {
+		w.giveConsents(admin, id, i%8 == 7)
 	}
 	flows, err := d.Handovers.Flows(w.ctx, admin.Principal)
 	w.check(err)
 	for _, flow := range flows {
-		_, err := d.Handovers.Start(w.ctx, admin.Principal, drafts.NewID(d.DB.Now()), flow.FlowID())
+		_, err := d.Handovers.Start(w.ctx, admin.Principal, w.newID(), flow.FlowID())
 		w.check(err)
 	}
 }
 
-// supplyFacts imports a kind's example: once as a document, or for each person. The first person is the owner.
-func (w *world) supplyFacts(name string, people []customers.Customer) {
-	kind := facts.Kinds[name]
-	var rows []factimport.Row
-	add := func(values map[string]string) {
+// factRows returns a kind's examples: each once as a document, or one for each of several owners. There is always a
+// fact about the first owner.
+func (w *world) factRows(name string, owners []*vehicle) (rows []factimport.Row) {
+	kind, examples := facts.Kinds[name], exampleFacts[name]
+	add := func(v *vehicle, values map[string]string) {
+		date := w.ago(w.between(2, 170), 12)
+		if len(rows) == 0 {
+			date = w.ago(7, 12)
+		}
+		if name == "sale" {
+			date, values["amount"] = v.registered, fmt.Sprintf("%.2f EUR", v.price)
+		}
+		maps.Copy(values, examples[len(rows)%len(examples)])
 		values["id"] = fmt.Sprint(1001 + len(rows))
-		maps.Copy(values, exampleFacts[name])
-		for field, value := range map[string]string{"date": day(-7), "due": day(30), "ends": day(60), "vin": vin(3)} {
-			if slices.Contains(kind.Fields, field) && (field != "vin" || len(rows) == 0) {
+		for field, value := range map[string]string{
+			"date": date.Format(time.DateOnly), "due": w.day(w.between(5, 70)), "ends": w.day(w.between(20, 160)),
+			"vin": v.vin, "model": v.name, "mileage": fmt.Sprint(v.km(date)),
+		} {
+			if slices.Contains(kind.Fields, field) {
 				values[field] = value
 			}
 		}
 		rows = append(rows, factimport.Row{Values: values})
 	}
 	if kind.Document {
-		add(map[string]string{})
-	} else {
-		for _, p := range people {
-			add(map[string]string{
-				"customer_id": fmt.Sprint("C-", p.ID), "name": p.Name, "email": p.Email, "phone": p.Phone,
+		for range examples {
+			add(owners[0], map[string]string{})
+		}
+		return rows
+	}
+	for i, v := range owners {
+		if i == 0 || name == "loyalty" || w.chance(60) {
+			add(v, map[string]string{
+				"customer_id": fmt.Sprint("C-", v.number), "name": v.owner.Name, "email": v.owner.Email, "phone": v.owner.Phone,
 			})
 		}
 	}
-	if name == "loyalty" { // this abbreviated name needs a review
-		add(map[string]string{"name": "A. Exemple", "email": people[1].Email})
+	if name == "loyalty" { // these abbreviated names need a review
+		for _, v := range owners[1:4] {
+			_, family, _ := strings.Cut(v.owner.Name, " ")
+			add(v, map[string]string{"name": fmt.Sprintf("%.1s. %s", v.owner.Name, family), "email": v.owner.Email})
+		}
 	}
-	u := w.users[string(kind.Owner.Role())]
-	request := factimport.Request{Key: rand.Text(), Kind: name, Source: "demo"}
-	_, err := u.desk.FactImports.Import(w.ctx, u.Principal, request, rows)
-	w.check(err)
+	return rows
 }
 
-func (w *world) giveConsents(customer int64) {
-	admin := w.users["administrator"]
-	d := admin.desk
+// giveConsents records a customer's consent to every purpose, except marketing if the customer objects.
+func (w *world) giveConsents(admin user, customer int64, objects bool) {
 	for _, purpose := range consent.Purposes {
-		_, err := d.Consent.Set(w.ctx, admin.Principal, consent.Decision{
+		if objects && purpose == consent.Marketing {
+			continue
+		}
+		_, err := admin.desk.Consent.Set(w.ctx, admin.Principal, consent.Decision{
 			Customer: customer, Purpose: purpose, Channels: consent.Channels, Granted: true, Source: "order form",
-			Wording: "I agree to the use of my data for this purpose.", Expires: d.DB.Now().AddDate(2, 0, 0),
+			Wording: "I agree to the use of my data for this purpose.", Expires: w.present.AddDate(2, 0, 0),
 		})
 		w.check(err)
 	}

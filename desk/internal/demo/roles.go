@@ -11,6 +11,7 @@ import (
 const (
 	garage      = "dealer.example/lyon"
 	otherGarage = "dealer.example/turin"
+	motStation  = "inspection.example/leeds"
 	insurer     = "insurer.example/mutual" // also an auditor
 	station     = "station.example"
 	maker       = "maker.example"
@@ -53,10 +54,14 @@ var roles = []role{
 	{"fleet_client", garage, authz.ClientAdministrator, "/fleet"},
 	{"parts_buyer", maker, authz.ClientAdministrator, "/parts/orders"},
 	{"manufacturer", maker, authz.Support, "/"},
+	{"appeals", maker, authz.Support, "/"},
+	{"warranty_payments", maker, authz.Financier, "/"},
+	{"manufacturer_administrator", maker, authz.Administrator, "/flows"},
 	{"inspector", station, authz.Workshop, "/"},
 	{"insurer", insurer, authz.Reception, "/"},
 	{"lessor", lessor, authz.Financier, "/"},
 	{"arbitrator", arbitration, authz.Arbitrator, "/"},
+	{"appeal_arbitrator", arbitration, authz.Arbitrator, "/cases"},
 	{"auditor", insurer, authz.Reader, "/members"},
 	{"aftersales", garage, authz.AfterSales.Role(), "/flows"},
 	{"administrator", garage, authz.Administrator, "/people"},
@@ -70,20 +75,30 @@ func functionRoles() (choices []role) {
 	return choices
 }
 
-// scenes lists the functions that create the demo's data, in the order in which they run.
+// scenes lists the functions that create the demo's data. They run when the log is new, and schedule their later steps
+// on the timeline. Steps that are due at the same time run in this order.
 var scenes = []func(*world){
+	hireStaff,
+	openPortals,
 	buildVehicles,
+	registerCustomers,
+	admitFleet,
+	writeHistories,
+	importRealHistories,
 	leaseInsureAndInspect,
 	recallVehicles,
 	fillWorkshop,
-	openCases,
-	openPortals,
-	admitOwner,
-	admitFleet,
-	billFleet,
+	claimWarranty,
+	contestReadings,
 	sellParts,
+	importPrices,
+	followLog,
+	admitOwner,
+	reportDamage,
+	askForHelp,
+	applyForAccess,
 	handOver,
 	saveSegments,
 	countReadings,
-	hireStaff,
+	inviteColleagues,
 }

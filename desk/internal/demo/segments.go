@@ -1,27 +1,43 @@
 package demo
 
 import (
+	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/segments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 )
 
-// saveSegments saves the example segments of three owners, each with a campaign that precedes the example facts.
+// saveSegments saves the example segments of three functions, each with a recent campaign. It adds a segment of loyal
+// customers, whose campaigns span several months and have a control group.
 func saveSegments(w *world) {
-	admin := w.users["administrator"]
-	d := admin.desk
-	for _, function := range []authz.Function{segments.AllFunctions, authz.Marketing, authz.AfterSales} {
-		sources, err := d.Segments.Sources(w.ctx, admin.Principal, function)
+	for _, role := range customerDataRoles {
+		w.today(func() {
+			admin := w.users[role]
+			for _, function := range []authz.Function{segments.AllFunctions, authz.Marketing, authz.AfterSales} {
+				sources, err := admin.desk.Segments.Sources(w.ctx, admin.Principal, function)
+				w.check(err)
+				for _, example := range sources.Examples() {
+					filter := segments.Filter{Function: function, Purpose: example.Purpose, Conditions: example.Conditions}
+					w.addSegment(admin, segments.Segment{Name: example.Label().String(), Filter: filter},
+						segments.Plan{Name: "Personal invitation", Sent: w.day(-28), Days: 30})
+				}
+			}
+			gold := segments.Filter{
+				Function: segments.AllFunctions, Purpose: consent.Marketing,
+				Conditions: []segments.Condition{{Kind: "loyalty", Field: "tier", Operator: segments.Contains, Value: "Gold"}},
+			}
+			w.addSegment(admin, segments.Segment{Name: "Gold members", Filter: gold},
+				segments.Plan{Name: "Tyre offer", Sent: w.day(-165), Days: 150, ControlPercent: 20},
+				segments.Plan{Name: "Accessories voucher", Sent: w.day(-75), Days: 90, ControlPercent: 20})
+		})
+	}
+}
+
+func (w *world) addSegment(admin user, segment segments.Segment, campaigns ...segments.Plan) {
+	id, err := admin.desk.Segments.Create(w.ctx, admin.Principal, w.newID(), segment)
+	w.check(err)
+	for _, plan := range campaigns {
+		plan.Segment = id
+		_, err = admin.desk.Segments.StartCampaign(w.ctx, admin.Principal, w.newID(), plan)
 		w.check(err)
-		for _, example := range sources.Examples() {
-			id, err := d.Segments.Create(w.ctx, admin.Principal, drafts.NewID(d.DB.Now()), segments.Segment{
-				Name:   example.Label().String(),
-				Filter: segments.Filter{Function: function, Purpose: example.Purpose, Conditions: example.Conditions},
-			})
-			w.check(err)
-			plan := segments.Plan{Segment: id, Name: "Personal invitation", Sent: day(-14), Days: 30}
-			_, err = d.Segments.StartCampaign(w.ctx, admin.Principal, drafts.NewID(d.DB.Now()), plan)
-			w.check(err)
-		}
 	}
 }
