@@ -62,19 +62,17 @@ func (d describer) workLines() (lines []string) {
 	return lines
 }
 
-// quantity formats a part with its quantity.
+// quantity formats a part with its quantity. Records have no unit, so the phrase must suit pieces and litres alike.
 func (d describer) quantity() string {
-	return d.T("work.part", "quantity", d.Decimal(d.body.Get("quantity_100").Int, 100), "part", d.text("no"))
+	hundredths := d.body.Get("quantity_100").Int
+	if hundredths == 100 {
+		return d.text("no")
+	}
+	return d.T("work.part", "quantity", d.Decimal(hundredths, 100), "part", d.text("no"))
 }
 
 func (d describer) nextService() string {
-	switch {
-	case !d.body.Has("km"):
-		return d.when(d.body.Has("date"), "visit.next.date", "date", d.day("date"))
-	case !d.body.Has("date"):
-		return d.T("visit.next.distance", "distance", d.kilometres("km"))
-	}
-	return d.T("visit.next", "date", d.day("date"), "distance", d.kilometres("km"))
+	return d.NextService(d.text("date"), locale.Distance{Value: d.body.Get("km").Int, Unit: "KMT"})
 }
 
 // describeInspection lists the defects, most severe first.

@@ -151,8 +151,8 @@ func TestRecordSummaries(t *testing.T) {
 		},
 		"valuation.issued/1": {"valuation issued, made by market-3"},
 		"vehicle.created/1": {
-			"enters the log: Nissan Leaf",
-			"enters the log: Nissan Leaf",
+			"history begins: Nissan Leaf",
+			"history begins: Nissan Leaf",
 		},
 		"vehicle.sold/1": {"sold again"},
 		"warranty.cover/1": {
@@ -160,8 +160,8 @@ func TestRecordSummaries(t *testing.T) {
 			"warranty cover paint from 2 March 2026 to 2 March 2026",
 		},
 		"warranty.claim/1": {
-			"warranty claim W-2041, lines: 1, parts requested; version 2, replaces fedcba987654",
-			"warranty claim W, lines: 1",
+			"warranty claim W-2041 for 1 job, parts requested; version 2, replaces fedcba987654",
+			"warranty claim W for 1 job",
 		},
 		"warranty.status/1": {
 			"warranty claim: refused, reason: maintenance missed",

@@ -66,3 +66,17 @@ func Capitalise(phrase string) string {
 	first, size := utf8.DecodeRuneInString(phrase)
 	return string(unicode.ToUpper(first)) + phrase[size:]
 }
+
+// NextService states a workshop's advice on the next service. The day has the form YYYY-MM-DD. Either limit may be
+// zero, and the result is empty if both are.
+func (l Language) NextService(day string, distance Distance) string {
+	switch {
+	case day == "" && distance.Value == 0:
+		return ""
+	case day == "":
+		return l.T("visit.next.distance", "distance", distance.Format(l))
+	case distance.Value == 0:
+		return l.T("visit.next.date", "date", l.Day(day))
+	}
+	return l.T("visit.next", "date", l.Day(day), "distance", distance.Format(l))
+}

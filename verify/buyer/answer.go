@@ -178,18 +178,28 @@ func (c *car) evidence(uncounted map[string]string) *Evidence {
 			age.ID = "evidence.today"
 		}
 	}
-	line := locale.Message{ID: "evidence", Args: locale.Args{
-		"count": locale.Number(e.Sources), "period": locale.Days(e.DaysCovered), "gap": locale.Days(e.LongestGapDays),
-		"age": age, "late": locale.Message{ID: "evidence.late", Args: locale.Args{"count": locale.Number(e.LateReadings)}},
-	}}
-	switch {
-	case e.Readings == 0:
-		line.ID = "evidence.only_late"
-	case e.LateReadings > 0:
-		line.ID = "evidence.with_late"
-	}
-	e.Sentence = line.Format(c.lang)
+	e.Sentence = strings.Join(append(e.clauses(c.lang), age.Format(c.lang)), " · ")
 	return e
+}
+
+// clauses describes the readings. It leaves out a period or gap of less than a day.
+func (e *Evidence) clauses(lang locale.Language) []string {
+	late := lang.Plural("evidence.late", int64(e.LateReadings))
+	if e.Readings == 0 {
+		return []string{lang.T("evidence.only_late"), late}
+	}
+	period := lang.T("evidence.single_day")
+	if e.DaysCovered > 0 {
+		period = lang.Text("evidence.period", locale.Args{"period": locale.Days(e.DaysCovered)})
+	}
+	clauses := []string{lang.Plural("evidence.sources", int64(e.Sources)), period}
+	if e.LongestGapDays > 0 {
+		clauses = append(clauses, lang.Text("evidence.gap", locale.Args{"gap": locale.Days(e.LongestGapDays)}))
+	}
+	if e.LateReadings > 0 {
+		clauses = append(clauses, late)
+	}
+	return clauses
 }
 
 func kilometres(mm int64) int64 { return judge.In("KMT", mm) }

@@ -83,7 +83,7 @@ func (f formatter) event(records []*verify.Result, uncounted map[string]string) 
 	}
 	var titles, details []string
 	for _, e := range records {
-		described, mileage := e.Record.Describe(string(f.lang)), f.mileage(e.Record)
+		described, mileage := f.describe(e.Record), f.mileage(e.Record)
 		out.Mileage = cmp.Or(out.Mileage, mileage)
 		switch {
 		case e == first || rank(e) < rankDetail:
@@ -107,6 +107,18 @@ func (f formatter) event(records []*verify.Result, uncounted map[string]string) 
 		out.Details = append(out.Details, locale.Capitalise(detail))
 	}
 	return out
+}
+
+// describe is like Record.Describe, but gives advice on the next service in the unit that the odometer counts.
+func (f formatter) describe(r *record.Record) record.Description {
+	described, advice := r.Describe(string(f.lang)), r.Body.Get("next_service")
+	if day, km := advice.Get("date").Str, advice.Get("km").Int; km > 0 {
+		recorded := f.lang.NextService(day, locale.Distance{Value: km, Unit: "KMT"})
+		if i := slices.Index(described.Details, recorded); i >= 0 {
+			described.Details[i] = f.lang.NextService(day, f.distance(km*judge.Length("KMT")))
+		}
+	}
+	return described
 }
 
 // mileage formats the reading that a record contains or quotes, as entered. It returns "" if there is none.

@@ -135,6 +135,18 @@ func TestHistoryHasOneEntryPerVisit(t *testing.T) {
 	}
 }
 
+func TestServiceAdviceIsInTheOdometersUnit(t *testing.T) {
+	t.Parallel()
+	h, ago := driven()
+	h.Add("garage", ago(1), "service.visit/1", bodyOf(`{"service_type":"maintenance","next_service":{"km":80467}}`))
+	for unit, want := range map[string]string{"KMT": "80,467 km", "SMI": "50,000 mi"} {
+		details := buyer.Of(h.Report(), buyer.Question{Unit: unit}).History()[0].Details
+		if len(details) != 1 || !strings.Contains(details[0], want) {
+			t.Errorf("%s: got %q, want %s", unit, details, want)
+		}
+	}
+}
+
 func TestUncountedReadingsAreMarkedInTheListAndTheChart(t *testing.T) {
 	t.Parallel()
 	h, ago := driven()

@@ -39,7 +39,7 @@ func TestCard(t *testing.T) {
 	desktest.Must(t, err)
 
 	page := clerk.WaitFor(card, msg("readers.read", "member", "Mutual Insurance (example)")).
-		Shows(msg("locale:defect.minor", "defect", "worn tyre (5.2.3)"), "4.5 × 5W30")
+		Shows(msg("locale:defect.minor", "defect", "worn tyre (5.2.3)"), msg("locale:work.part", "part", "5W30", "quantity", "4.5"))
 	page.Labelled(msg("vehicle.recalls")).ShowsExactly("1", "26V-014")
 	page.Labelled(msg("vehicle.warranty")).
 		Shows(msg("locale:code.powertrain"), msg("vehicle.until", "limit", "1 January 2099"))
@@ -64,7 +64,7 @@ func TestCard(t *testing.T) {
 	}
 	clerk.Header.Set("Accept-Language", "de")
 	clerk.Get(card).WantLanguage(i18n.German).
-		Shows(msg("list.or", "first", "4. Mai 2099", "last", "100.000 km"), "312,40 EUR", "4,5 × 5W30", "60.120 km").
+		Shows(msg("list.or", "first", "4. Mai 2099", "last", "100.000 km"), "312,40 EUR", msg("locale:work.part", "quantity", "4,5"), "60.120 km").
 		Lacks("60,120")
 }
 

@@ -94,7 +94,7 @@ func TestPartIsOrderedAndReturned(t *testing.T) {
 	claim := p.fileClaim().Path
 	takeStep(p.clerk, claim, "order", "part", "21010-4", "pieces", "0").
 		Shows(msg("part.invalid_quantity", "limit", "10,000"))
-	order := takeStep(p.clerk, claim, "order", "part", "21010-4").Shows(msg("case.kind.order"), "1 × 21010-4").Path
+	order := takeStep(p.clerk, claim, "order", "part", "21010-4").Shows(msg("case.kind.order"), "21010-4").Path
 	takeStep(p.support, order, "part", "status", "ordered", "expected", p.day(9)).
 		Shows(msg("part.statement.status", "status", msg("case.state.ordered")), msg("part.statement.expected"))
 	takeStep(p.support, order, "part", "status", "shipped").
