@@ -44,12 +44,14 @@ type Config struct {
 
 // DB is an open database. It is safe for concurrent use.
 type DB struct {
-	cfg      Config
-	fileKey  []byte
-	sealer   cipher.AEAD
-	writer   *sql.DB // has a single connection, which serialises write transactions
-	readers  *sql.DB
-	purgeDue atomic.Bool // the write-ahead log may still contain erased data
+	cfg     Config
+	fileKey []byte
+	sealer  cipher.AEAD
+	writer  *sql.DB // has a single connection, which serialises write transactions
+	readers *sql.DB
+	// The statements that have been compiled for the writer and for the readers.
+	writes, reads statementCache
+	purgeDue      atomic.Bool // the write-ahead log may still contain erased data
 }
 
 // Lock reserves a data directory for this process until unlock is called. Error code: desk_busy.

@@ -28,6 +28,7 @@ type Tx struct {
 	now         time.Time
 	afterCommit []func()
 	statements  map[string]*sql.Stmt // keyed by query text; package sql closes them with the transaction
+	cache       *statementCache      // of the connection's pool
 	trace       Tracer               // may be nil
 	aborted     error                // set once SQLite may have rolled the transaction back
 }
@@ -44,13 +45,13 @@ func WithTracer(ctx context.Context, trace Tracer) context.Context {
 
 // View runs the given function in a read-only transaction.
 func (db *DB) View(ctx context.Context, read func(*Tx) error) error {
-	return db.classify(db.transact(ctx, db.readers, &sql.TxOptions{ReadOnly: true}, read))
+	return db.classify(db.transact(ctx, db.readers, &db.reads, &sql.TxOptions{ReadOnly: true}, read))
 }
 
 // Update runs the given function in a write transaction. It commits the transaction durably unless the function
 // returns an error.
 func (db *DB) Update(ctx context.Context, write func(*Tx) error) error {
-	err := db.transact(ctx, db.writer, nil, write)
+	err := db.transact(ctx, db.writer, &db.writes, nil, write)
 	if db.purgeDue.Load() {
 		db.purge(ctx)
 	}
@@ -66,7 +67,9 @@ func Read[T any](ctx context.Context, db *DB, read func(*Tx) (T, error)) (result
 	return result, err
 }
 
-func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions, run func(*Tx) error) error {
+func (db *DB) transact(
+	ctx context.Context, pool *sql.DB, cache *statementCache, options *sql.TxOptions, run func(*Tx) error,
+) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -77,7 +80,7 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 		return err
 	}
 	defer inner.Rollback()
-	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now(), statements: map[string]*sql.Stmt{}}
+	tx := &Tx{ctx: ctx, db: db, sql: inner, now: db.Now(), statements: map[string]*sql.Stmt{}, cache: cache}
 	tx.trace, _ = ctx.Value(tracerKey{}).(Tracer)
 	if err := run(tx); err != nil || tx.aborted != nil {
 		return cmp.Or(tx.aborted, err)
@@ -87,6 +90,9 @@ func (db *DB) transact(ctx context.Context, pool *sql.DB, options *sql.TxOptions
 	}
 	for _, callback := range tx.afterCommit {
 		callback()
+	}
+	for query := range tx.statements {
+		cache.retain(ctx, pool, query)
 	}
 	return nil
 }
@@ -112,13 +118,17 @@ func (tx *Tx) AfterCommit(callback func()) { tx.afterCommit = append(tx.afterCom
 // Purge marks the transaction as an erasure: after the commit, earlier row versions are removed from disk.
 func (tx *Tx) Purge() { tx.AfterCommit(func() { tx.db.purgeDue.Store(true) }) }
 
-// prepare compiles a statement and caches it for the rest of the transaction. This speeds up migrations and long
-// change feeds, which repeat the same statements many times.
+// prepare returns the compiled form of a query, which is valid for the rest of the transaction.
 func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 	if tx.aborted != nil {
 		return nil, tx.aborted
 	}
-	if tx.statements[query] == nil {
+	if statement := tx.statements[query]; statement != nil {
+		return statement, nil
+	}
+	if retained, _ := tx.cache.get(query); retained != nil {
+		tx.statements[query] = tx.sql.StmtContext(tx.ctx, retained)
+	} else {
 		tx.statements[query], err = tx.sql.PrepareContext(tx.ctx, query)
 	}
 	return tx.statements[query], tx.observe(err)
