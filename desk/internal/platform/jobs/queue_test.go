@@ -40,7 +40,7 @@ func (f *fixture) enqueue(keys ...string) {
 func (f *fixture) wantCalls(after time.Duration, want ...string) {
 	f.t.Helper()
 	f.now, f.calls = f.now.Add(after), nil
-	if err := f.workers["test"].drain(f.t.Context()); !slices.Equal(f.calls, want) {
+	if _, err := f.workers["test"].drain(f.t.Context()); !slices.Equal(f.calls, want) {
 		f.t.Fatalf("ran %v (%v), want %v", f.calls, err, want)
 	}
 }

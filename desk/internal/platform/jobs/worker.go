@@ -34,6 +34,7 @@ type job struct {
 	key        string
 	generation int64
 	attempts   int
+	due        bool
 }
 
 func (w *worker) wake() {
@@ -46,7 +47,8 @@ func (w *worker) wake() {
 func (w *worker) run(ctx context.Context) {
 	pause := pollInterval
 	for {
-		switch err := w.drain(ctx); {
+		delayed, err := w.drain(ctx)
+		switch {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
@@ -57,34 +59,39 @@ func (w *worker) run(ctx context.Context) {
 			}
 			pause = min(2*pause, maxPause)
 		}
+		var poll <-chan time.Time // an empty queue is not polled, because each new job wakes its worker
+		if delayed || err != nil {
+			poll = time.After(pause)
+		}
 		select {
 		case <-ctx.Done():
 		case <-w.wakeup:
-		case <-time.After(pause):
+		case <-poll:
 		}
 	}
 }
 
-// drain runs the jobs that are due. It stops early on an outage or a database error.
-func (w *worker) drain(ctx context.Context) error {
+// drain runs the jobs that are due, and reports whether others are due later. It stops early on an outage or a
+// database error.
+func (w *worker) drain(ctx context.Context) (delayed bool, err error) {
 	for {
 		next, err := store.Read(ctx, w.queue.db, w.next)
 		if errors.Is(err, store.ErrNotFound) {
-			return nil
+			return false, nil
 		}
-		if err != nil {
-			return err
+		if err != nil || !next.due {
+			return true, err
 		}
 		if err := w.attempt(ctx, next); err != nil {
-			return err
+			return true, err
 		}
 	}
 }
 
 func (w *worker) next(tx *store.Tx) (j job, err error) {
-	err = tx.Get(`SELECT id, key, generation, attempts FROM jobs
-		WHERE kind = ? AND failed = 0 AND run_at <= ? ORDER BY run_at, id LIMIT 1`, w.kind, tx.Now()).
-		Scan(&j.id, &j.key, &j.generation, &j.attempts)
+	err = tx.Get(`SELECT id, key, generation, attempts, run_at <= ? FROM jobs
+		WHERE kind = ? AND failed = 0 ORDER BY run_at, id LIMIT 1`, tx.Now(), w.kind).
+		Scan(&j.id, &j.key, &j.generation, &j.attempts, &j.due)
 	return j, err
 }
 
