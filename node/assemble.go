@@ -42,8 +42,9 @@ func (n *Node) assembleConsensus(cfg Config, address string) {
 	n.raft = consensus.New(consensus.Config{
 		ID: n.id, Address: address, Timeout: timeout, StuckAfter: cfg.stuckAfter, Bootstrap: n.firstConfiguration(),
 		Ledger: n.ledger, State: n.state, Election: n.election, Life: n.life, Log: n.log, Now: n.now,
-		Applied:  func() (store.Applied, error) { return fsm.AppliedState(n.tree) },
-		Rejected: func(peer string, err error) { n.peers.Blame(peer, 0, err) },
+		IdleInterval: cfg.IdleInterval,
+		Applied:      func() (store.Applied, error) { return fsm.AppliedState(n.tree) },
+		Rejected:     func(peer string, err error) { n.peers.Blame(peer, 0, err) },
 		Connect: func(guard *wire.Guard) {
 			consensus.ConnectPort(guard, n.port)
 			if n.hooks.transport != nil {

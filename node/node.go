@@ -63,6 +63,11 @@ type Config struct {
 	// seconds.
 	ReadLogInterval time.Duration
 
+	// IdleInterval is how often a leader without new entries repeats its commit index to each follower. A longer
+	// interval saves processor time, but delays a follower that has missed a commit. It is limited to the range from
+	// 50 to 250 milliseconds, and zero selects the minimum.
+	IdleInterval time.Duration
+
 	Metrics string // loopback address for unauthenticated metrics; "" disables them
 
 	// MaxRequests limits each member's requests per second. Zero selects api.DefaultMaxRequests, and a negative

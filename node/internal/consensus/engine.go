@@ -49,11 +49,12 @@ type Ledger interface {
 
 // Config holds the dependencies of an Engine.
 type Config struct {
-	ID         string              // this node's ID
-	Address    string              // this node's advertised address
-	Timeout    time.Duration       // heartbeat and election timeout
-	StuckAfter time.Duration       // how long a leader may fail to commit before it stops; 0 selects the default
-	Bootstrap  *raft.Configuration // initial servers; nil for a node that joins an existing cluster
+	ID           string              // this node's ID
+	Address      string              // this node's advertised address
+	Timeout      time.Duration       // heartbeat and election timeout
+	IdleInterval time.Duration       // see node.Config.IdleInterval
+	StuckAfter   time.Duration       // how long a leader may fail to commit before it stops; 0 selects the default
+	Bootstrap    *raft.Configuration // initial servers; nil for a node that joins an existing cluster
 
 	Ledger   Ledger
 	State    raft.FSM
@@ -154,7 +155,8 @@ func (e *Engine) startInstance() error {
 		}
 	}
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = noElection, noElection, raftLease // see adjustTimeouts
-	cfg.CommitTimeout = 50 * time.Millisecond
+	// Raft waits up to twice this long, and the leader must hear from its followers within the lease.
+	cfg.CommitTimeout = min(max(e.cfg.IdleInterval, 50*time.Millisecond), raftLease/3)
 	cfg.TrailingLogs, cfg.SnapshotThreshold = math.MaxUint64, math.MaxUint64
 	cfg.SnapshotInterval = 24 * time.Hour
 	cfg.NoSnapshotRestoreOnStart = true
