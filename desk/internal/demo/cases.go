@@ -23,9 +23,12 @@ const (
 	claimApproved
 	claimRefused
 	claimAppealed
+)
 
-	mistyped // another garage has entered a wrong mileage
-	typedLow // the inspection station has entered a slightly lower mileage than the one before
+// The vehicles with a wrong reading.
+const (
+	mistyped = firstStory + 5  // a digit is missing from a reading of this vehicle and the next two
+	typedLow = firstStory + 13 // a reading is slightly lower than the one before
 )
 
 // caseStep is one form in a case.
@@ -146,10 +149,10 @@ func (u user) submitCaseForm(ctx context.Context, vin, id string, s caseStep) (s
 	return path.Base(result.URL), err
 }
 
-// contestReadings enters three wrong mileages. The garage disputes a rollback and requests the correction of a typo.
+// contestReadings enters wrong mileages. The garage disputes a rollback, and requests the correction of three typos.
 func contestReadings(w *world) {
-	var suspect, typo string
-	sold, visited := w.ago(12, 8), w.ago(20, 8)
+	var suspect string
+	visited, sold, noticed := w.ago(20, 8), w.ago(12, 8), w.ago(2, 8)
 	w.offline(sold, func() { suspect = w.reading(otherGarage, sold, vin(clocked), "sale", 19_400) })
 	w.at(w.ago(4, 9), func() {
 		dispute := w.takeStep(vin(clocked), "", caseStep{role: "reception", action: "dispute", fields: []string{
@@ -160,17 +163,21 @@ func contestReadings(w *world) {
 			fmt.Sprintf(`{"case": %q, "prev": %[1]q, "position": "no_knowledge"}`, dispute))
 	})
 
-	car := w.vehicle(mistyped)
-	w.offline(visited, func() { typo = w.reading(station, visited, car.vin, "inspection", car.km(visited)/10) })
-	w.at(w.ago(2, 9), func() {
-		w.reading(garage, w.now(), car.vin, "service_in", car.km(w.now()))
-		w.submitEntered()
-		w.takeStep(car.vin, "", caseStep{role: "reception", action: "wrong", fields: []string{
-			"target", typo, "km", fmt.Sprint(car.km(visited)), "file:proof", "", "say", "The last digit is missing.",
-		}})
-	})
+	for i, author := range []struct{ member, purpose string }{
+		{station, "inspection"}, {insurer, "insurance"}, {lessor, "periodic"},
+	} {
+		var typo string
+		car := w.vehicle(mistyped + i)
+		w.offline(visited, func() { typo = w.reading(author.member, visited, car.vin, author.purpose, car.km(visited)/10) })
+		w.offline(noticed, func() { w.reading(garage, noticed, car.vin, "service_in", car.km(noticed)) })
+		w.at(w.ago(2, 9), func() {
+			w.takeStep(car.vin, "", caseStep{role: "reception", action: "wrong", fields: []string{
+				"target", typo, "km", fmt.Sprint(car.km(visited)), "file:proof", "", "say", "The last digit is missing.",
+			}})
+		})
+	}
 
-	other := w.vehicle(typedLow)
-	w.offline(w.ago(4, 8), func() { w.reading(garage, w.ago(4, 8), other.vin, "service_in", other.km(w.ago(4, 8))) })
-	w.offline(w.ago(2, 8), func() { w.reading(station, w.ago(2, 8), other.vin, "inspection", other.km(w.ago(4, 8))-900) })
+	car, earlier := w.vehicle(typedLow), w.ago(4, 8)
+	w.offline(earlier, func() { w.reading(garage, earlier, car.vin, "service_in", car.km(earlier)) })
+	w.offline(noticed, func() { w.reading(station, noticed, car.vin, "inspection", car.km(earlier)-900) })
 }

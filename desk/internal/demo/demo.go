@@ -22,6 +22,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/app"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -78,7 +79,9 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 	starting, started := context.WithTimeout(ctx, time.Minute)
 	defer started()
 	w.log, err = embed.Start(starting, embed.Config{
-		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now,
+		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now, Timeout: "3s",
+		// The nodes share one process and their data is disposable, so they can do less while they are idle.
+		Each: func(_ string, c *node.Config) { c.IdleInterval, c.Scrub = 200*time.Millisecond, -1 },
 	})
 	if err != nil {
 		return err
@@ -183,13 +186,13 @@ func (w *world) background(run func(context.Context)) {
 func (w *world) startWebsite(cfg Config) {
 	listener, address := w.listen(0)
 	policy, policyErr := w.log.Policy()
-	node, err := w.log.Client("lyon", garage)
+	lyon, err := w.log.Client("lyon", garage)
 	if !w.check(errors.Join(policyErr, err)) {
 		return
 	}
 	site, err := web.New(web.Config{
-		Page: cfg.Page, Policy: policy, Dir: filepath.Join(cfg.Dir, "web"), Member: node.Identity(),
-		Nodes: []web.Node{{Address: node.Address, Pin: node.Pin()}}, Now: w.now, Log: slog.New(slog.DiscardHandler),
+		Page: cfg.Page, Policy: policy, Dir: filepath.Join(cfg.Dir, "web"), Member: lyon.Identity(),
+		Nodes: []web.Node{{Address: lyon.Address, Pin: lyon.Pin()}}, Now: w.now, Log: slog.New(slog.DiscardHandler),
 	})
 	if w.check(err) {
 		w.log.Cluster.Website = address.String()

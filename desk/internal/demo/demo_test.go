@@ -23,7 +23,7 @@ var msg = desktest.Msg
 var waitingWork = map[string][]string{
 	"reception": {
 		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("repair.stage.booked"),
-		msg("damage.today", "count", "2"),
+		msg("damage.today", "count", "3"),
 	},
 	"mechanic": {"Renault Scenic", msg("repair.stage.in_progress")},
 	"owner":    {vin(3), msg("portal.repair.awaiting_approval")},
@@ -32,7 +32,7 @@ var waitingWork = map[string][]string{
 	},
 	"parts_buyer":                {"PO-", msg("parts.state.awaiting_approval")},
 	"manufacturer":               {msg("agenda.mine"), vin(2), msg("recall.progress", "done", "0", "total", "3")},
-	"appeals":                    {msg("agenda.mine") + " (2)", vin(claimAppealed)},
+	"appeals":                    {msg("agenda.mine"), vin(claimAppealed)},
 	"warranty_payments":          {msg("agenda.mine") + " (1)", vin(claimPayable)},
 	"manufacturer_administrator": {msg("flows.rows", "rows", "2")},
 	"appeal_arbitrator":          {vin(clocked)},
@@ -89,6 +89,7 @@ func TestDemo_Long(t *testing.T) {
 		run  func(*testing.T, *world, *visitor)
 	}{
 		{"every role has work waiting", testWaitingWork},
+		{"every page of every menu opens", testMenus},
 		{"business is large and varied", testBusiness},
 		{"most vehicles get Yes", testVerdicts},
 		{"customer data flows into campaigns", testCustomerData},
@@ -116,6 +117,16 @@ func testWaitingWork(t *testing.T, _ *world, v *visitor) {
 	}
 }
 
+func testMenus(t *testing.T, _ *world, v *visitor) {
+	for _, r := range slices.Concat(roles, functionRoles()) {
+		for _, path := range v.as(r.ID).Menu().URLs("^/") {
+			if page := v.get(path); page.Has(msg("agenda.empty")) {
+				t.Errorf("%s has no cases at %s", r.ID, path)
+			}
+		}
+	}
+}
+
 func testBusiness(t *testing.T, w *world, _ *visitor) {
 	for _, want := range []struct {
 		member, query string
@@ -127,6 +138,8 @@ func testBusiness(t *testing.T, w *world, _ *visitor) {
 		{garage, `SELECT count(*) FROM applications`, 1},
 		{garage, `SELECT count(*) FROM part_requests`, 2},
 		{garage, `SELECT count(*) FROM price_models`, 6 * len(models)},
+		{garage, `SELECT count(DISTINCT substr(day, 1, 7)) FROM account_entries`, 12},
+		{maker, `SELECT count(DISTINCT substr(day, 1, 7)) FROM account_entries`, 12},
 		{maker, `SELECT count(*) FROM part_requests`, 2},
 	} {
 		if got := storetest.Value[int](t, w.desks[want.member].DB, want.query); got < want.atLeast {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
-	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/internal/rectype"
@@ -46,25 +45,6 @@ func admitFleet(w *world) {
 			reading := w.reading(garage, at, van.vin, "periodic", van.km(at))
 			w.enter(garage, at, rectype.DiagnosticScan, van.vin, fmt.Sprintf(`{"source": "workshop", "tool": "Example Scan",
 				"reading_ref": %q, "brake_pad_wear": {"fl": %d, "fr": %[2]d}, "battery_12v_mv": %d}`, reading, 45+6*i, 12_650-90*i))
-		})
-	}
-}
-
-// reportDamage lets the courier company report damage to two vans.
-func reportDamage(w *world) {
-	for _, report := range []struct {
-		van, daysAgo int
-		text         string
-	}{
-		{21, 3, "The sliding door no longer closes."},
-		{12, 1, "Oil is leaking from the gearbox."},
-	} {
-		w.today(func() {
-			manager := w.users["fleet_client"]
-			posted := fill(form.View{ID: w.newID()}, "day", w.day(-report.daysAgo), "text", report.text)
-			posted.Files = []form.Upload{{Field: "photo", Data: placeholderPhoto()}}
-			_, err := manager.desk.Damage.Create(w.ctx, manager.Principal, vin(report.van), posted)
-			w.check(err)
 		})
 	}
 }

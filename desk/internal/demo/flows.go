@@ -75,7 +75,7 @@ func handOver(w *world) {
 		}
 		owners := []*vehicle{w.vehicle(ownersCar)}
 		for _, v := range w.vehicles[lastVan:] {
-			if v.wmi == makersWMI && len(owners) < 30 {
+			if v.wmi == makersWMI && len(owners) < 24 {
 				owners = append(owners, v)
 			}
 		}

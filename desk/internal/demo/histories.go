@@ -18,13 +18,17 @@ func writeHistories(w *world) {
 		w.deliver(v)
 		if v.number <= lastScripted {
 			w.serviceElsewhere(otherGarage, v, w.ago(vehicleAge-345, 10), annualService)
-			w.serviceElsewhere(garage, v, w.ago(vehicleAge-690, 10), annualService)
+			if friday := w.friday(350); v.inFleet() || v.number == ownersCar {
+				book[friday] = append(book[friday], plannedOrder{v, annualService})
+			} else {
+				w.serviceElsewhere(garage, v, w.ago(friday, 10), annualService)
+			}
 			continue
 		}
 		w.maintain(v, book)
 		for daysAgo := v.age - 4*365 + 50; daysAgo > 0; daysAgo -= 2*365 - 40 {
 			daysAgo = w.friday(daysAgo)
-			w.inspect(v, w.ago(daysAgo+4, 8))
+			w.inspect(v, w.ago(daysAgo, 8))
 		}
 		if v.number > lastStory && w.chance(10) {
 			w.damage(v, w.friday(w.between(30, v.age-100)))
@@ -33,9 +37,9 @@ func writeHistories(w *world) {
 	w.scheduleOrders(book)
 }
 
-// duringWeek returns a time in the working week that ends on a Friday.
-func (w *world) duringWeek(friday int) time.Time {
-	return w.ago(friday+w.between(0, 4), 9).Add(time.Duration(w.between(0, 7*60)) * time.Minute)
+// duringDay returns a time in the working hours of an earlier day.
+func (w *world) duringDay(daysAgo int) time.Time {
+	return w.ago(daysAgo, 9).Add(time.Duration(w.between(0, 7*60)) * time.Minute)
 }
 
 // deliver enters a new vehicle, its first sale and any warranty.
@@ -60,7 +64,7 @@ func (w *world) deliver(v *vehicle) {
 // maintain schedules a vehicle's services and repairs. A few owners have missed the latest service.
 func (w *world) maintain(v *vehicle, book orderBook) {
 	const interval = 355
-	atDesk := v.inFleet() || v.number%6 == 0
+	atDesk := v.inFleet() || v.number%7 == 0
 	taken := map[int]bool{}
 	visit := func(workshop string, friday int, work job) {
 		switch {
@@ -68,7 +72,7 @@ func (w *world) maintain(v *vehicle, book orderBook) {
 		case atDesk && friday <= deskAge:
 			book[friday] = append(book[friday], plannedOrder{v, work})
 		default:
-			w.serviceElsewhere(workshop, v, w.duringWeek(friday), work)
+			w.serviceElsewhere(workshop, v, w.duringDay(friday), work)
 		}
 		taken[friday] = true
 	}
@@ -125,7 +129,7 @@ func (w *world) inspect(v *vehicle, at time.Time) {
 
 // damage enters an insurance claim.
 func (w *world) damage(v *vehicle, friday int) {
-	at, severity := w.duringWeek(friday), pick(w, "minor", "minor", "moderate")
+	at, severity := w.duringDay(friday), pick(w, "minor", "minor", "moderate")
 	w.offline(at, func() {
 		claim := sha256.Sum256([]byte(w.newID())) // stands for a commitment that only the insurer can open
 		w.enter(insurer, at, rectype.InsuranceEvent, v.vin, fmt.Sprintf(`{"kind": "damage", "severity": %q, "claim": %q}`,

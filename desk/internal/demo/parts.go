@@ -24,7 +24,8 @@ func sellParts(w *world) {
 		return p.fits != trafic || p.group != "filters" && p.group != "accessories"
 	})
 	w.at(w.ago(w.friday(deskAge)+5, 9), func() {
-		dealer := w.join("parts_buyer", w.addCompany(maker, "Atelier Exemple", "5 cours Exemple"))
+		company := w.addCompany(maker, "Atelier Exemple", "5 cours Exemple", vin(dealersCar), vin(dealersCar+1))
+		dealer := w.join("parts_buyer", company)
 		w.trade(supply{w.users["manufacturer_administrator"], dealer, "5 cours Exemple, 69001 Lyon", small}, 28)
 		w.trade(supply{w.users["administrator"], w.users["fleet_client"], "8 quai Exemple, 69001 Lyon", forVans}, 112)
 	})

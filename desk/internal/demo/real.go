@@ -27,7 +27,7 @@ func importRealHistories(w *world) {
 			for _, reading := range car.Readings {
 				last, err = record.ParseTime(reading.EventTime)
 				w.check(err)
-				w.readingIn(reading.Unit, motStation, last, string(car.VIN), "inspection", int(reading.Value))
+				w.enterDraft(motStation, imported, reading.Record())
 			}
 		})
 		// The owner has since moved to Lyon, and has driven an invented 6,000 miles a year.

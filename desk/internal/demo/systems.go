@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	batchDelay   = 110 * time.Hour // longest wait for a batch; a record is late after five days
+	batchDelay   = 12 * time.Hour // longest wait of a record for its batch
 	batchRecords = 200
 )
 
@@ -30,7 +30,7 @@ type systems struct {
 	signers map[string]certs.Signer // by member
 
 	entered  [][]byte  // signed records that are not submitted yet
-	latest   time.Time // latest event time among them
+	latest   time.Time // when the latest of them was signed
 	deadline time.Time // when they must be submitted
 }
 
@@ -47,10 +47,27 @@ func (w *world) connectSystems() {
 // enter signs a record in a member's system, and returns its leaf hash. The record is submitted before the next step
 // that uses a desk.
 func (w *world) enter(member string, at time.Time, recordType, vin, body string) string {
+	draft := record.Draft{Type: recordType, EventTime: record.FormatTime(at.In(w.present.Location())), Precision: "second"}
+	var err error
+	if draft.Body, err = jcs.Read([]byte(body)); err == nil {
+		draft.Subjects, err = record.Lookup(recordType).SubjectsOf(draft.Body, member, record.VehicleSubject(vin), "")
+	}
+	if !w.check(err) {
+		return ""
+	}
+	return w.enterDraft(member, at, draft)
+}
+
+// enterDraft is like enter, for a record that has its own event time.
+func (w *world) enterDraft(member string, at time.Time, draft record.Draft) string {
 	s := &w.systems
-	note, err := s.sign(member, at, recordType, vin, body)
-	if err != nil {
-		w.check(fmt.Errorf("sign %s for %s: %w", recordType, vin, err))
+	draft.ID, draft.Author, draft.Origin, draft.Captured = drafts.NewID(at), member, s.origin, record.FormatUTC(at)
+	text, err := draft.Text()
+	if !w.check(err) {
+		return ""
+	}
+	note, err := record.Sign(text, s.signers[member])
+	if !w.check(err) {
 		return ""
 	}
 	if len(s.entered) == 0 {
@@ -60,25 +77,6 @@ func (w *world) enter(member string, at time.Time, recordType, vin, body string)
 		s.latest = at
 	}
 	return verify.Hex(verify.LeafHash(note))
-}
-
-func (s *systems) sign(member string, at time.Time, recordType, vin, body string) (note []byte, err error) {
-	draft := record.Draft{
-		ID: drafts.NewID(at), Author: member, Origin: s.origin, Type: recordType,
-		Captured: record.FormatUTC(at), EventTime: record.FormatUTC(at), Precision: "second",
-	}
-	if draft.Body, err = jcs.Read([]byte(body)); err != nil {
-		return nil, err
-	}
-	draft.Subjects, err = record.Lookup(recordType).SubjectsOf(draft.Body, member, record.VehicleSubject(vin), "")
-	if err != nil {
-		return nil, err
-	}
-	text, err := draft.Text()
-	if err != nil {
-		return nil, err
-	}
-	return record.Sign(text, s.signers[member])
 }
 
 // submitEntered submits the records that the systems have signed, and waits until the log has accepted them.

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	logAge  = 2400 // days since the log was bootstrapped
-	deskAge = 430  // days since the garage began to enter its repair orders at the desk
+	logAge  = 2150 // days since the log was bootstrapped
+	deskAge = 385  // days since the garage began to enter its repair orders at the desk
 )
 
 // timeline is the clock of all nodes and desks, and the steps that are due as it runs from the past to the present.
@@ -61,9 +61,9 @@ func (t *timeline) ago(days, hour int) time.Time {
 // day returns a date relative to the present.
 func (t *timeline) day(offset int) string { return t.ago(-offset, 12).Format(time.DateOnly) }
 
-// friday returns the number of days since the end of the last busy week before a day. All routine work takes place in
-// busy weeks, so that the history needs few batches. Every second week is busy, and every sixth before the garage had
-// a desk.
+// friday returns the number of days since the end of the last busy week before a day. All routine work is finished on
+// such Fridays, so that the history needs few batches. Every second week is busy, and every sixth before the garage
+// had a desk.
 func (t *timeline) friday(daysAgo int) int {
 	latest := 5 + (int(t.present.Weekday())+4)%7 // the latest Friday that is at least five days ago
 	period := 14

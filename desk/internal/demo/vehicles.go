@@ -19,8 +19,9 @@ const (
 	lastScripted = 12
 	lastVan      = 48
 	firstStory   = 49 // cars under warranty that the scenes use for their cases and open orders
+	dealersCar   = 63 // this car and the next belong to the buyer of parts
 	lastStory    = 64
-	vehicleCount = 250
+	vehicleCount = 220
 
 	vehicleAge = 1050 // age of the first twelve, in days
 )
@@ -109,6 +110,8 @@ func buildVehicles(w *world) {
 	w.vehicle(2).owner.Name = "Boulangerie Exemple"
 	w.vehicle(ownersCar).owner.Name = "Dominique Modèle"
 	w.vehicle(8).owner.Name = "Taxis Exemple"
+	w.vehicle(dealersCar).owner.Name = "Atelier Exemple"
+	w.vehicle(dealersCar + 1).owner.Name = "Atelier Exemple"
 }
 
 var (
