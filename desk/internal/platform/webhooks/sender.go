@@ -72,6 +72,13 @@ func (s *Service) Run(ctx context.Context) {
 	var busy sync.Map // the IDs of the destinations that have a running sender
 	for ctx.Err() == nil {
 		destinations, err := store.Read(ctx, s.cfg.DB, allDestinations)
+		if len(destinations) == 0 && err == nil { // most desks have none, and need not poll
+			select {
+			case <-ctx.Done():
+			case <-s.added:
+			}
+			continue
+		}
 		for _, d := range destinations {
 			if _, running := busy.LoadOrStore(d.ID, true); !running {
 				senders.Go(func() {
