@@ -100,6 +100,14 @@ type Config struct {
 	Now      func() time.Time                // clock of all nodes and administrators; nil selects time.Now
 }
 
+// now returns the time on the cluster's clock. It also serves a Cluster that was assembled without a Config.
+func (cfg Config) now() time.Time {
+	if cfg.Now == nil {
+		return time.Now()
+	}
+	return cfg.Now()
+}
+
 // Cluster is a running cluster.
 type Cluster struct {
 	Cluster *cluster.Cluster
@@ -111,9 +119,6 @@ type Cluster struct {
 func New(cfg Config) (*Cluster, error) {
 	if cfg.Text == "" {
 		cfg.Text = Example
-	}
-	if cfg.Now == nil {
-		cfg.Now = time.Now
 	}
 	c, err := cluster.ParseCluster([]byte(cfg.Text))
 	if err != nil {
@@ -143,7 +148,7 @@ func New(cfg Config) (*Cluster, error) {
 	if cfg.LastWord != nil {
 		cfg.LastWord(c)
 	}
-	if _, err := cluster.Found(c, cfg.Now()); err != nil {
+	if _, err := cluster.Found(c, cfg.now()); err != nil {
 		return nil, err
 	}
 	return &Cluster{Cluster: c, Nodes: map[string]*node.Node{}, cfg: cfg}, nil

@@ -57,7 +57,7 @@ func (c *Cluster) administer(ctx context.Context, name, typ string, body jcs.Val
 	if err != nil {
 		return err
 	}
-	now := c.cfg.Now()
+	now := c.cfg.now()
 	id, err := record.NewUUIDv7(now, rand.Reader)
 	if err != nil {
 		return err
