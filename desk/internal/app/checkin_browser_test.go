@@ -77,7 +77,7 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	b.See(msg("visit.accepted.hint"))
 	b.See(msg("visit.files.count", "count", "2"))
 	b.Inspect("visit-saved")
-	ada.Get("/").Shows(msg("today.workshop.empty")).Lacks(msg("today.visit_drafts"))
+	ada.Get("/").Shows(msg("today.workshop.empty")).Lacks(msg("outbox.visit_draft"))
 
 	// Typing into a visit that was finished in another tab leads to a separate draft.
 	edit := ada.CheckIn(desktest.VIN(2), "5000").Path + "?go=on"

@@ -53,9 +53,10 @@ type Desk struct {
 	*customerdata.Area
 	Features []platform.Feature
 
-	templates *ui.Templates
-	checker   *web.Site // nil unless Config.Page is set
-	unlock    func() error
+	staff, portal platform.Site // the features' shares, combined
+	templates     *ui.Templates
+	checker       *web.Site // nil unless Config.Page is set
+	unlock        func() error
 }
 
 // Open opens a desk, creating its key and database or migrating the database if necessary. It contacts no node.
@@ -148,6 +149,8 @@ func (d *Desk) install() (err error) {
 		d.Scheduler.Tasks = append(d.Scheduler.Tasks, feature.Tasks...)
 		d.Privacy.Features = append(d.Privacy.Features, feature.Data)
 	}
+	d.staff = platform.Combine(d.Features, func(f platform.Feature) platform.Site { return f.Staff })
+	d.portal = platform.Combine(d.Features, func(f platform.Feature) platform.Site { return f.Portal })
 	d.templates, err = ui.ReadTemplates(assets...)
 	return errors.Join(err, i18n.Load(assets...))
 }

@@ -49,10 +49,10 @@ func TestVisitSurvivesOutageAndRestart(t *testing.T) {
 	ada.Try("/cars/" + vin).WantStatus(http.StatusServiceUnavailable)
 	d.Stop()
 	d.Start()
-	ada.Get("/").Shows(msg("today.pending"), vin).Lacks(msg("today.all_sent"))
+	ada.Get("/").Shows(msg("outbox.pending_entry"), vin).Lacks(msg("outbox.all_sent"))
 
 	d.Cluster.Start()
-	ada.WaitFor("/", msg("today.all_sent"))
+	ada.WaitFor("/", msg("outbox.all_sent"))
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
 	wantRows(t, d, 0, "attachment_chunks")
 	ada.Get(path + "/papers/" + file).Shows(verbatim("Invoice"))
@@ -74,7 +74,7 @@ func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
 	clerk.WaitFor(path, msg("visit.saved.refused"))
-	clerk.Get("/").Shows(msg("refusal.key_unknown")).Lacks(msg("today.all_sent"))
+	clerk.Get("/").Shows(msg("refusal.key_unknown")).Lacks(msg("outbox.all_sent"))
 
 	clerk.Register()
 	clerk.SaveVisit(wantFields(t, clerk.Get("/visit?like="+form.Get("id")), "price0", "731.45 EUR"))
@@ -137,7 +137,7 @@ func TestAdministratorDiscardsDraftsOfAClosedAccount(t *testing.T) {
 	ada.Post(discardLetter, nil).WantStatus(http.StatusNotFound)
 
 	desktest.Must(t, d.Auth.As(ada.Principal).Close(t.Context(), leaver.Account))
-	ada.Get("/").Shows(msg("today.closed_account"), desktest.VIN(1), desktest.VIN(2))
+	ada.Get("/").Shows(msg("outbox.closed_account"), desktest.VIN(1), desktest.VIN(2))
 	ada.Post(discardLetter, nil)
 	ada.Post("/visit/"+visit.Get("id")+"/discard", visit)
 	wantRows(t, d, 0, "drafts")
@@ -160,7 +160,7 @@ func TestRestoredDeskDoesNotRepeatAVisit(t *testing.T) {
 	d.Start()
 	refused := ada.WaitFor(ada.SaveVisit(form).Path, msg("refusal.id_reused"))
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
-	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks(msg("today.refused"), msg("visit.saved.refused"))
+	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks(msg("outbox.refused_entry"), msg("visit.saved.refused"))
 }
 
 func TestFullDiskSavesNoPartOfAVisit(t *testing.T) {
@@ -249,7 +249,7 @@ func TestDeskResubmitsToARecoveredLog(t *testing.T) {
 	recovered := recoverLog(t, old, survivor)
 	d.Config.Cluster = recovered.Config()
 	d.Start()
-	ada.WaitFor("/", msg("today.all_sent"))
+	ada.WaitFor("/", msg("outbox.all_sent"))
 	for _, vin := range []string{retained, lost, queued} {
 		wantRecords(t, recovered, vin, "odometer.reading", "service.visit")
 		if prices, err := recovered.As(desktest.Lyon).Openings(t.Context(), "vehicle/"+vin, "cost"); len(prices) != 1 {

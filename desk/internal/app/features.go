@@ -28,6 +28,7 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 		platform.Notifications(),
 		platform.Webhooks(),
 		platform.Status(platformArea),
+		platform.Branding(platformArea),
 
 		register.Customers(registerArea),
 		register.Clients(registerArea),
@@ -57,6 +58,8 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 		customerdata.Profiles(d.Area),
 		customerdata.Segments(d.Area),
 
+		outbox(d),
 		today(d),
+		search(d),
 	}
 }

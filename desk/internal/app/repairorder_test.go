@@ -79,7 +79,7 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada.Post("/visit", booking).Shows(msg("repair.error.appointment"))
 	path := ada.SaveVisit(desktest.Set(booking, "expected", "2099-03-02")).
 		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
-	ada.Get("/").Lacks(msg("today.visit_drafts")).
+	ada.Get("/").Lacks(msg("outbox.visit_draft")).
 		Row("AB-123-CD", "Odile Exemple", msg("repair.stage.booked"), "2 March 2099")
 	wantFields(t, ada.Get("/visit"), "rate", "83,70", "vat", "20")
 	edit := func(u *desktest.User, fields ...string) url.Values {
@@ -207,7 +207,7 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 		Lacks(msg("visit.cover"))
 	typing("610000").Shows(msg("visit.warning.use", "mileage", "61,000 km"))
 	ada.Get("/cars/"+vin).Shows(msg("alert.service_due"), "the diaphragm may tear", "replace the booster")
-	ada.Post("/visit/"+draft.Get("id")+"/discard", ada.Get("/").Form("revision")).Lacks(msg("today.visit_drafts"))
+	ada.Post("/visit/"+draft.Get("id")+"/discard", ada.Get("/").Form("revision")).Lacks(msg("outbox.visit_draft"))
 
 	// The recall gains a record that the desk does not see before the outage.
 	d.Stop()
@@ -252,6 +252,6 @@ func TestDismissedRefusalBecomesADraft(t *testing.T) {
 	path := clerk.SaveVisit(clerk.NewVisit(desktest.VIN(1), "84210", "work0", "Brakes", "price0", "148")).Path
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
-	clerk.Post(clerk.WaitFor("/", msg("today.refused")).URL(`.+/dismiss$`), nil).Lacks(msg("today.refused"))
+	clerk.Post(clerk.WaitFor("/", msg("outbox.refused_entry")).URL(`.+/dismiss$`), nil).Lacks(msg("outbox.refused_entry"))
 	wantFields(t, clerk.Get(path), "km", "84210", "price0", "148.00 EUR")
 }

@@ -3,11 +3,14 @@ package app
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform"
 	"github.com/milepost-log/milepost/desk/internal/platform/api"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -25,29 +28,41 @@ func (d *Desk) Handler() http.Handler { return ui.NewHandler(d.staffSite()) }
 func (d *Desk) PortalHandler() http.Handler { return ui.NewHandler(d.portalSite()) }
 
 func (d *Desk) staffSite() ui.Config {
-	site := d.site(d.Auth, func(f platform.Feature) platform.Site { return f.Staff })
-	site.Origin, site.Static = d.URL, d.mountChecker
+	site := d.site(d.Auth, d.staff)
+	site.Origin, site.Static, site.Frame = d.URL, d.mountChecker, d.staffFrame
 	return site
 }
 
 func (d *Desk) portalSite() ui.Config {
-	site := d.site(d.PortalAuth, func(f platform.Feature) platform.Site { return f.Portal })
-	site.Origin, site.CookieName = d.PortalURL, "portal"
+	site := d.site(d.PortalAuth, d.portal)
+	site.Origin, site.CookieName, site.Frame = d.PortalURL, "portal", d.portalFrame
 	return site
 }
 
-// site combines each feature's share of a site.
-func (d *Desk) site(accounts *auth.Service, share func(platform.Feature) platform.Site) ui.Config {
-	var all platform.Site
-	for _, feature := range d.Features {
-		all.Menu = append(all.Menu, share(feature).Menu...)
-		all.Tabs = append(all.Tabs, share(feature).Tabs...)
-		all.Routes = append(all.Routes, share(feature).Routes...)
-		all.Endpoints = append(all.Endpoints, share(feature).Endpoints...)
+func (d *Desk) staffFrame(r *ui.Request) ui.Frame {
+	frame := ui.Frame{Brand: d.Brand(r), Status: outboxPages{d}.badge(r)}
+	frame.Brand.Phone, frame.Brand.Hours = "", "" // they are for clients
+	switch {
+	case r.Principal.Can(authz.ViewCustomers):
+		frame.SearchHint = i18n.M("search.hint.workshop")
+	case r.Principal.Can(authz.ViewVehicles):
+		frame.SearchHint = i18n.M("search.hint.member")
 	}
+	return frame
+}
+
+func (d *Desk) portalFrame(r *ui.Request) ui.Frame {
+	frame := ui.Frame{Brand: d.Brand(r)}
+	if r.Principal.Can(authz.UsePortal) && r.Principal.Role != authz.Owner {
+		frame.SearchHint = i18n.M("search.hint.client")
+	}
+	return frame
+}
+
+func (d *Desk) site(accounts *auth.Service, all platform.Site) ui.Config {
 	endpoints := api.Site{Tokens: d.Tokens, User: accounts.Principal, Log: d.Logger}
 	return ui.Config{
-		Routes:       append(all.Routes, endpoints.Routes(all.Endpoints)...),
+		Routes:       slices.Concat(all.Routes, endpoints.Routes(all.Endpoints)),
 		Templates:    d.templates,
 		Menu:         all.Menu,
 		Tabs:         all.Tabs,

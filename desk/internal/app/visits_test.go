@@ -257,7 +257,7 @@ func TestExpiredSessionStoresOnlyItsOwnVisitDraft(t *testing.T) {
 		u.SignIn()
 		return u.Get(signIn.Query().Get("next"))
 	}
-	resume(reader, "Wipers").Shows(msg("today.heading"))
+	resume(reader, "Wipers").Shows(msg("today.attention"))
 	wantFields(t, resume(bo, "Clutch").Shows(msg("visit.conflict.hint")), "work0", "Clutch")
 	resumed := resume(ada, "Front brakes")
 	resumed.Button(msg("visit.files.remove")).Shows("PDF")
@@ -266,7 +266,7 @@ func TestExpiredSessionStoresOnlyItsOwnVisitDraft(t *testing.T) {
 
 	discard := "/visit/" + form.Get("id") + "/discard"
 	ada.Post(discard, form).Shows(msg("visit.changed"))
-	ada.Post(discard, own).Lacks(msg("today.visit_drafts"))
+	ada.Post(discard, own).Lacks(msg("outbox.visit_draft"))
 	wantRows(t, d, 1, "visits")
 	wantRows(t, d, 0, "attachment_chunks")
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
 
-// AgendaView is the data of the "agenda" template.
-type AgendaView struct {
+// agendaView is the data of the "agenda" template.
+type agendaView struct {
 	Lists  []caseList // the cases that await the user, then those that await others; empty lists are omitted
 	Behind bool
 
@@ -39,34 +39,24 @@ type caseGroup struct {
 // caseHeading returns the ID of the heading under which a case is listed.
 type caseHeading func(casework.Item) string
 
-func byUrgency(item casework.Item) string {
-	if item.Overdue() {
-		return "agenda.overdue"
-	}
-	return "agenda.mine"
-}
-
 func byKind(item casework.Item) string { return "agenda.kind." + item.Kind }
 
-// Agenda returns the user's open cases, most urgent first.
-func (a *Area) Agenda(r *ui.Request) (AgendaView, error) { return loadAgenda(r, a.Cases, byUrgency) }
-
 // loadAgenda returns the user's open cases. It uses the heading function to group the cases that await the user.
-func loadAgenda(r *ui.Request, service *casework.Service, heading caseHeading) (AgendaView, error) {
+func loadAgenda(r *ui.Request, service *casework.Service, heading caseHeading) (agendaView, error) {
 	cursor := func(param string) casework.Cursor {
 		return casework.Cursor{Sort: r.Sort(param), After: r.FormValue(param)}
 	}
 	agenda, err := service.Agenda(r.Context(), r.Principal, cursor("mine"), cursor("others"))
 	if err != nil {
-		return AgendaView{}, err
+		return agendaView{}, err
 	}
-	view := AgendaView{Behind: agenda.Behind, ShowCustomers: register.ShowsCustomers(r)}
+	view := agendaView{Behind: agenda.Behind, ShowCustomers: register.ShowsCustomers(r)}
 	view.add(r, "mine", agenda.Mine, heading)
 	view.add(r, "others", agenda.Others, func(casework.Item) string { return "agenda.others" })
 	return view, nil
 }
 
-func (v *AgendaView) add(r *ui.Request, param string, page store.Page[casework.Item], heading caseHeading) {
+func (v *agendaView) add(r *ui.Request, param string, page store.Page[casework.Item], heading caseHeading) {
 	list := caseList{
 		Columns: append(ui.Columns("task"), r.SortableColumns(param, register.VehicleColumns(r, "state", "due")...)...),
 		Pager:   r.Pager(param, page.Next),

@@ -28,7 +28,10 @@ func Casework(a *Area) platform.Feature {
 				Position: 60, Section: "cases", Icon: "shield",
 				Label: i18n.M("menu.cases"), URL: "/cases", Permission: authz.ViewCases,
 			}},
-			Routes: casePages{a}.routes(),
+			Routes:  casePages{a}.routes(),
+			Finders: []ui.Finder{{Position: 50, Name: "cases", Title: allCases.Label, Permission: authz.ViewCases, Find: a.find}},
+			Todos:   []ui.TodoSource{a.todos},
+			Boards:  []ui.BoardSource{a.board},
 		},
 	}
 }

@@ -85,7 +85,10 @@ func Forecasts(a *Area) platform.Feature {
 	return platform.Feature{
 		Name:   "clients/forecasts",
 		Assets: forecastAssets,
-		Staff: platform.Site{Routes: []ui.Route{
+		Staff: platform.Site{Tabs: []ui.MenuItem{
+			{Position: 20, Section: "customers", Label: i18n.M("contacts.title"), URL: "/contacts", Permission: authz.EditCustomers},
+			{Position: 60, Section: "customers", Label: i18n.M("market.title"), URL: "/market", Permission: authz.ManagePortal},
+		}, Routes: []ui.Route{
 			forecast,
 			ui.Handle("GET /contacts", authz.EditCustomers, p.listContacts),
 			ui.Handle("POST /contacts/{vin}", authz.EditCustomers, p.markContacted),
@@ -110,8 +113,15 @@ func Damage(a *Area) platform.Feature {
 	return platform.Feature{
 		Name:   "clients/damage",
 		Assets: damageAssets,
-		Staff: platform.Site{Routes: append(p.damageRoutes(authz.OpenCases),
-			ui.Handle("POST /damage/{report}/claim", authz.OpenCases, p.claimDamage))},
+		Staff: platform.Site{
+			Tabs: []ui.MenuItem{{
+				Position: 50, Section: "customers", Label: i18n.M("damage.list"), URL: "/damage",
+				Permission: authz.OpenCases, Kinds: []string{"DLR"},
+			}},
+			Routes: append(p.damageRoutes(authz.OpenCases),
+				ui.Handle("POST /damage/{report}/claim", authz.OpenCases, p.claimDamage)),
+			Todos: []ui.TodoSource{a.damageTodos},
+		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
 				Position: 30, Section: "damage", Icon: "shield",
@@ -146,6 +156,8 @@ func Help(a *Area) platform.Feature {
 				ui.Handle("GET /help/{id}", helpdesk.AnswerTickets, ui.Show(articlePage{p})),
 				ui.Handle("POST /help/{id}", helpdesk.AnswerTickets, ui.Post(articlePage{p})),
 			),
+			Tabs:  helpTabs(helpdesk.AnswerTickets),
+			Todos: []ui.TodoSource{p.ticketTodos},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{
@@ -156,6 +168,7 @@ func Help(a *Area) platform.Feature {
 			},
 			Routes: append(p.sharedRoutes(authz.UsePortal),
 				ui.Handle("POST /tickets", authz.UsePortal, ui.Post(ticketsPage{p})).WithUploads(maxTicketUpload)),
+			Tabs: helpTabs(authz.UsePortal),
 		},
 		Data: privacy.Data{
 			Impersonal: []string{"help_articles", "help_terms"},

@@ -139,3 +139,10 @@ func messageSpec(ticket helpdesk.Ticket) form.Spec {
 	})
 	return spec
 }
+
+func helpTabs(permission authz.Permission) []ui.MenuItem {
+	return []ui.MenuItem{
+		{Position: 10, Section: "help", Label: i18n.M("help.articles"), URL: "/help", Permission: permission},
+		{Position: 20, Section: "help", Label: i18n.M("menu.tickets"), URL: "/tickets", Permission: permission},
+	}
+}

@@ -32,6 +32,7 @@ func (p campaignPage) Render(r *ui.Request, errs form.Errors) error {
 		Labels                       []i18n.Message // of the conditions
 		Measured, Contacted, Control i18n.Message
 		Outcomes                     ui.Table
+		Trend *ui.Chart
 		Delete                       form.View
 	}{Campaign: c, Labels: conditionLabels(c.Filter), Measured: periodLabel(c)}
 	deletion := deletionSpec(i18n.M("segments.campaign.delete"), i18n.M("segments.campaign.delete.confirm"))
@@ -42,7 +43,7 @@ func (p campaignPage) Render(r *ui.Request, errs form.Errors) error {
 			return err
 		}
 		view.Contacted, view.Control = i18n.Value(results.Members.Contacted), i18n.Value(results.Members.Control)
-		view.Outcomes = outcomeTable(results)
+		view.Outcomes, view.Trend = outcomeTable(results), responseChart(c, results, p.Now())
 	}
 	return r.Render(ui.FormStatus(errs), r.Page("campaign-outcomes", "segments", i18n.Raw(c.Name)), view)
 }
@@ -61,13 +62,57 @@ func outcomeTable(results segments.Results) ui.Table {
 	return list
 }
 
+// share returns a percentage with one decimal place.
+func share(customers, groupSize int64) i18n.Hundredths {
+	return i18n.Hundredths(10 * ((1000*customers + groupSize/2) / groupSize))
+}
+
+// responseChart shows the share of each group that had responded by evenly spaced days, up to today. It is nil if no
+// outcome can be measured.
+func responseChart(c segments.Campaign, results segments.Results, now time.Time) *ui.Chart {
+	const maxPoints = 10
+	firstDay, lastDay := c.Period()
+	first, _ := time.Parse(time.DateOnly, firstDay) // the service has validated the period
+	last, _ := time.Parse(time.DateOnly, min(lastDay, now.UTC().Format(time.DateOnly)))
+	measurable := slices.ContainsFunc(results.Outcomes, func(o segments.Outcome) bool { return o.Available })
+	if !measurable || results.Members.Contacted == 0 || last.Before(first) {
+		return nil
+	}
+	chart := &ui.Chart{
+		Title: i18n.M("segments.trend"), Axis: i18n.M("segments.trend.day"),
+		Series: []i18n.Message{i18n.M("segments.campaign.contacted")},
+	}
+	if results.Members.Control > 0 {
+		chart.Series = append(chart.Series, i18n.M("segments.campaign.control"))
+	}
+	value := func(customers, groupSize int64) ui.ChartValue {
+		percent := share(customers, groupSize)
+		text := i18n.M("segments.outcome.customers", "count", customers, "percent", percent)
+		return ui.ChartValue{Value: float64(percent) / 100, Text: text}
+	}
+	step := int(last.Sub(first).Hours()/24)/maxPoints + 1
+	for day := last; !day.Before(first); day = day.AddDate(0, 0, -step) {
+		var responded segments.Groups
+		for responseDay, groups := range results.FirstResponses {
+			if responseDay <= day.Format(time.DateOnly) {
+				responded.Add(groups)
+			}
+		}
+		point := ui.DayPoint(day, value(responded.Contacted, results.Members.Contacted))
+		if results.Members.Control > 0 {
+			point.Values = append(point.Values, value(responded.Control, results.Members.Control))
+		}
+		chart.Points = slices.Insert(chart.Points, 0, point)
+	}
+	return chart
+}
+
 func outcomeCell(customers, events, groupSize int64) ui.Cell {
 	if groupSize == 0 {
 		return ui.Cell{}
 	}
-	tenthsOfPercent := (1000*customers + groupSize/2) / groupSize
 	return ui.Cell{
-		Text:   i18n.M("segments.outcome.customers", "count", customers, "percent", i18n.Hundredths(10*tenthsOfPercent)),
+		Text:   i18n.M("segments.outcome.customers", "count", customers, "percent", share(customers, groupSize)),
 		Detail: i18n.M("segments.outcome.events", "events", events),
 	}
 }

@@ -43,6 +43,10 @@ func Facts(a *Area) platform.Feature {
 		Permissions: []authz.Permission{authz.UseFunction},
 		Assets:      factAssets,
 		Staff: platform.Site{
+			Tabs: []ui.MenuItem{
+				{Position: 30, Section: "flows", Label: i18n.M("factimport.title"), URL: "/facts", Permission: authz.UseFunction},
+				{Position: 40, Section: "flows", Label: i18n.M("parts.tokens"), URL: "/tokens", Permission: authz.UseFunction},
+			},
 			Routes: []ui.Route{
 				ui.Handle("GET /facts", authz.UseFunction, ui.Show(importsPage{p})),
 				ui.Handle("POST /facts", authz.UseFunction, ui.Post(importsPage{p})).WithUploads(2 * ui.MaxFileBytes),
@@ -75,6 +79,12 @@ func Flows(a *Area) platform.Feature {
 				Position: 120, Group: ui.GroupData, Section: "flows", Icon: "exchange",
 				Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction,
 			}},
+			Tabs: []ui.MenuItem{
+				{Position: 10, Section: "flows", Label: i18n.M("flows.title"), URL: "/flows", Permission: authz.UseFunction},
+				{Position: 20, Section: "flows", Label: i18n.M("flows.inbox"), URL: "/inbox", Permission: authz.UseFunction},
+				{Position: 50, Section: "flows", Label: i18n.M("webhooks.title"), URL: "/webhooks", Permission: authz.ManageFlows},
+			},
+			Todos: []ui.TodoSource{p.noticeTodos},
 			Routes: []ui.Route{
 				ui.Handle("GET /flows", authz.UseFunction, p.listFlows),
 				ui.Handle("GET /flows/{flow}", authz.UseFunction, ui.Show(flowPage{p})),
@@ -140,13 +150,19 @@ func Identity(a *Area) platform.Feature {
 		Name:        "customerdata/identity",
 		Permissions: []authz.Permission{identity.MergeCustomers},
 		Assets:      identityAssets,
-		Staff: platform.Site{Routes: []ui.Route{
+		Staff: platform.Site{
+			Tabs: []ui.MenuItem{{
+				Position: 40, Section: "customers", Label: i18n.M("identity.title"), URL: "/matches", Permission: identity.MergeCustomers,
+			}},
+			Todos: []ui.TodoSource{p.reviewTodos},
+			Routes: []ui.Route{
 			ui.Handle("GET /matches", identity.MergeCustomers, p.listReviews),
 			ui.Handle("GET /matches/{customer}", identity.MergeCustomers, ui.Show(mergesPage{p})),
 			ui.Handle("POST /matches/{customer}", identity.MergeCustomers, ui.Post(mergesPage{p})),
 			ui.Handle("GET /matches/{customer}/{other}", identity.MergeCustomers, ui.Show(comparisonPage{p})),
 			ui.Handle("POST /matches/{customer}/{other}", identity.MergeCustomers, ui.Post(comparisonPage{p})),
-		}},
+		},
+		},
 		Data: privacy.Data{
 			Personal: []string{"customer_identifiers"},
 			Unexported: map[string]string{

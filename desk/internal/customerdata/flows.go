@@ -31,10 +31,9 @@ func (p pages) listFlows(r *ui.Request) error {
 		})
 	}
 	view := struct {
-		Chart     flowChart
-		List      ui.Table
-		CanManage bool
-	}{newFlowChart(flows), list, r.Principal.Can(authz.ManageFlows)}
+		Matrix flowMatrix
+		List ui.Table
+	}{newFlowMatrix(flows), list}
 	return r.Render(http.StatusOK, r.Page("flows", "flows", i18n.M("flows.title")), view)
 }
 

@@ -28,7 +28,12 @@ func Accounts(a *Area) Feature {
 				Position: 140, Group: ui.GroupOther, Section: "people", Icon: "person",
 				Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts,
 			}},
+			Tabs: []ui.MenuItem{
+				{Position: 10, Section: "people", Label: i18n.M("menu.people"), URL: "/people", Permission: authz.ManageAccounts},
+				{Position: 20, Section: "people", Label: i18n.M("activity.title"), URL: "/activity", Permission: authz.ViewAudit},
+			},
 			Routes: staff.staffRoutes(),
+			Setup:  []ui.SetupSource{staff.setup},
 		},
 		Portal: Site{Routes: portal.ownRoutes()},
 		Data: privacy.Data{

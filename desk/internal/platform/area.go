@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/api"
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
+	"github.com/milepost-log/milepost/desk/internal/platform/branding"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
@@ -58,13 +59,14 @@ type Area struct {
 	Notify           *notify.Service
 	Webhooks         *webhooks.Service
 	Status           *status.Service
+	Branding         *branding.Service
 }
 
 // New builds the services.
 func New(cfg Config) *Area {
 	a := &Area{
 		Config: cfg, Jobs: jobs.New(cfg.DB, cfg.Logger), Scheduler: &jobs.Scheduler{Now: cfg.Now, Logger: cfg.Logger},
-		Privacy: new(privacy.Registry), Tokens: &api.Tokens{DB: cfg.DB},
+		Privacy: new(privacy.Registry), Tokens: &api.Tokens{DB: cfg.DB}, Branding: &branding.Service{DB: cfg.DB},
 	}
 	portalURL := cmp.Or(a.PortalURL, a.URL)
 	a.Auth = auth.New(auth.Config{DB: a.DB, Directory: a.Log, Member: a.Member, LogOrigin: a.Origin, URL: a.URL})

@@ -1,7 +1,9 @@
 package platform
 
 import (
+	"cmp"
 	"io/fs"
+	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/api"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -27,5 +29,27 @@ type Site struct {
 	Tabs      []ui.MenuItem // pages that appear as tabs of a section of the menu
 	Routes    []ui.Route
 	Endpoints []api.Endpoint
-	Todos     []ui.TodoSource // contributions to the home page's list of things that await the user
+	Finders   []ui.Finder // kinds of object in the header's search
+
+	// These contribute to the home page.
+	Todos  []ui.TodoSource
+	Boards []ui.BoardSource
+	Setup  []ui.SetupSource
+}
+
+// Combine merges the features' shares of one site.
+func Combine(features []Feature, share func(Feature) Site) (all Site) {
+	for _, feature := range features {
+		site := share(feature)
+		all.Menu = append(all.Menu, site.Menu...)
+		all.Tabs = append(all.Tabs, site.Tabs...)
+		all.Routes = append(all.Routes, site.Routes...)
+		all.Endpoints = append(all.Endpoints, site.Endpoints...)
+		all.Finders = append(all.Finders, site.Finders...)
+		all.Todos = append(all.Todos, site.Todos...)
+		all.Boards = append(all.Boards, site.Boards...)
+		all.Setup = append(all.Setup, site.Setup...)
+	}
+	slices.SortStableFunc(all.Finders, func(a, b ui.Finder) int { return cmp.Compare(a.Position, b.Position) })
+	return all
 }

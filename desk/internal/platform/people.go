@@ -168,3 +168,19 @@ func (p accountPages) downloadRequests(r *ui.Request) error {
 	}
 	return r.Download("desk.requests", "application/octet-stream", data)
 }
+
+// setup lists the steps that give a new desk its staff.
+func (p accountPages) setup(r *ui.Request) ([]ui.SetupStep, error) {
+	overview, err := p.Auth.As(r.Principal).Overview(r.Context(), "", "")
+	users := overview.Users.Items
+	unregistered := slices.ContainsFunc(users, func(user auth.ManagedUser) bool {
+		return user.Setup.KeyMissing || user.Setup.RoleMissing != ""
+	})
+	return []ui.SetupStep{
+		{
+			Text: i18n.M("setup.colleagues"), Detail: i18n.M("setup.colleagues.help"), URL: "/people#invite",
+			Done: !overview.SoleAdministrator,
+		},
+		{Text: i18n.M("setup.keys"), Detail: i18n.M("setup.keys.help"), URL: "/people#requests", Done: !unregistered},
+	}, err
+}

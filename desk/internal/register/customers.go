@@ -65,15 +65,23 @@ func editForm(r *ui.Request, action string, spec form.Spec, errs form.Errors) fo
 func (p customerPages) list(r *ui.Request) error { return p.renderList(r, nil) }
 
 func (p customerPages) renderList(r *ui.Request, errs form.Errors) error {
-	found, err := p.Customers.Search(r.Context(), r.Principal, "", r.FormValue("after"))
+	query := strings.TrimSpace(r.FormValue("q"))
+	found, err := p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("after"))
 	if err != nil {
 		return err
 	}
+	table := ui.NewTable(r.Pager("after", found.Next),
+		i18n.M("column.customer"), i18n.M("customer.phone"), i18n.M("customer.email"))
+	for _, c := range found.Items {
+		table.Rows = append(table.Rows,
+			[]ui.Cell{{Text: i18n.Raw(c.Name), URL: customerPath(c.ID)}, ui.TextCell(c.Phone), ui.TextCell(c.Email)})
+	}
+	filter := form.Field{Name: "q", Kind: form.Search, Label: i18n.M("customer.filter"), Value: query}
 	view := struct {
-		Customers ui.List[customers.Customer]
+		Customers ui.Table
+		Filters   form.View
 		Forms     []form.View
-		HasPortal bool
-	}{Customers: ui.NewList(r, "after", found), HasPortal: p.PortalURL != nil}
+	}{Customers: table, Filters: form.View{Spec: form.Spec{Name: "filter", Fields: []form.Field{filter}}}}
 	if r.Principal.Can(authz.EditCustomers) {
 		add := editForm(r, "/customers", contactSpec(i18n.M("customer.add"), customers.Customer{}), errs)
 		add.ID = p.Customers.NewFormID()

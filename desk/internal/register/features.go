@@ -45,7 +45,12 @@ func Customers(a *Area) platform.Feature {
 				Position: 24, Section: "customers", Icon: "person",
 				Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers, Kinds: []string{"DLR", "PTI", "INS", "FIN", "FLT"},
 			}},
-			Routes: customerPages{a}.routes(),
+			Tabs: []ui.MenuItem{{
+				Position: 10, Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers",
+				Permission: authz.ViewCustomers,
+			}},
+			Routes:  customerPages{a}.routes(),
+			Finders: []ui.Finder{a.customerFinder()},
 		},
 		Data: privacy.Data{
 			Personal: []string{"customers", "registrations"},
@@ -60,13 +65,23 @@ func Customers(a *Area) platform.Feature {
 
 // Clients is the admission of owners and companies to the portal, and their accounts there.
 func Clients(a *Area) platform.Feature {
+	var tabs []ui.MenuItem
+	if a.PortalURL != nil {
+		tabs = []ui.MenuItem{{
+			Position: 30, Section: "customers", Label: i18n.M("client.tab"), URL: "/clients", Permission: authz.ManagePortal,
+		}}
+	}
 	return platform.Feature{
 		Name:        "register/clients",
 		Permissions: []authz.Permission{authz.ManagePortal, authz.ManageClient},
 		Assets:      clientAssets,
-		Staff:       platform.Site{Routes: append(clientPages{a}.routes(), teamPages{a}.routes()...)},
-		Portal:      platform.Site{Routes: teamPages{a}.portalRoutes()},
-		Tasks:       []jobs.Task{{Name: "applications", Every: time.Minute, Run: a.Clients.ExpireApplications}},
+		Staff: platform.Site{
+			Tabs:   tabs,
+			Routes: append(clientPages{a}.routes(), teamPages{a}.routes()...),
+			Todos:  []ui.TodoSource{a.applicationTodos},
+		},
+		Portal: platform.Site{Routes: teamPages{a}.portalRoutes()},
+		Tasks:  []jobs.Task{{Name: "applications", Every: time.Minute, Run: a.Clients.ExpireApplications}},
 		Data: privacy.Data{
 			Personal: []string{"clients", "client_vehicles"},
 			Retained: map[string]string{
@@ -96,9 +111,10 @@ func Vehicles(a *Area, checker bool) platform.Feature {
 				Position: 22, Section: "cars", Icon: "vehicle",
 				Label: i18n.M("menu.cars"), URL: "/cars", Permission: authz.ViewVehicles,
 			}},
-			Routes: p.routes(),
+			Routes:  p.routes(),
+			Finders: []ui.Finder{a.vehicleFinder()},
 		},
-		Portal: platform.Site{Routes: p.sharedRoutes()},
+		Portal: platform.Site{Routes: p.sharedRoutes(), Finders: []ui.Finder{a.vehicleFinder()}},
 		Tasks:  []jobs.Task{{Name: "vehicle_facts", Every: 5 * time.Second, Run: a.Facts.Refresh}},
 		Data:   privacy.Data{Impersonal: []string{"vehicle_facts"}},
 	}
@@ -118,7 +134,8 @@ func Records(a *Area) platform.Feature {
 				Position: 30, Section: "record", Icon: "edit",
 				Label: i18n.M("menu.record"), URL: "/record", Permission: recording.RecordReadings,
 			}},
-			Routes: recordPages{a}.routes(),
+			Routes: append(recordPages{a}.routes(), ui.Handle("GET /follow-ups", recording.RecordReadings, a.showFollowUps)),
+			Boards: []ui.BoardSource{a.followUpBoard},
 		},
 		Data: privacy.Data{
 			Impersonal: []string{"follow_ups"},
@@ -139,6 +156,7 @@ func Recalls(a *Area) platform.Feature {
 				Label: i18n.M("menu.recalls"), URL: "/recalls", Permission: authz.ViewReports, Kinds: []string{"MFR"},
 			}},
 			Routes: recallPages{a}.routes(),
+			Boards: []ui.BoardSource{a.recallBoard},
 		},
 		Data: privacy.Data{Impersonal: []string{"campaigns", "recall_notices"}},
 	}

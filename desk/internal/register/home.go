@@ -1,33 +1,101 @@
 package register
 
 import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/recording"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
 
-// HomeView is the data of the templates "home-actions" and "home-lists".
-type HomeView struct {
-	Forms              []recording.Definition
-	Auditor            bool
-	FollowUps, Recalls ui.Table
-}
-
-// Home returns the part of the home page that depends on the member's kind.
-func (a *Area) Home(r *ui.Request) (view HomeView, err error) {
-	view.Forms = a.Records.Daily(r.Context(), r.Principal)
-	view.Auditor = r.HostIs("AUD") && r.Principal.Can(authz.ViewReports)
-	if r.HostIs("MFR") && r.Principal.Can(authz.ViewReports) {
-		if view.Recalls, err = campaignTable(r, a.Recalls); err != nil {
-			return view, err
+// followUpBoard has a column for each kind of record that is still expected, such as a retest or the end of a lease.
+func (a *Area) followUpBoard(r *ui.Request) (board []ui.BoardColumn, err error) {
+	if !r.Principal.Can(recording.RecordReadings) {
+		return nil, nil
+	}
+	page, err := a.Records.FollowUps(r.Context(), r.Principal, store.Sort{}, "")
+	today := a.Now().In(r.Printer.Zone).Format(time.DateOnly)
+	var forms []string // of the columns
+	for _, f := range page.Items {
+		if !slices.Contains(forms, f.Form.Name) {
+			forms, board = append(forms, f.Form.Name), append(board, ui.BoardColumn{Title: i18n.M("follow_up." + f.Form.Name)})
+		}
+		card := ui.BoardCard{
+			Plate: f.Plate, Title: i18n.Raw(cmp.Or(f.Vehicle, f.VIN)), Text: i18n.M("follow_up.since", "day", i18n.Date(f.Since)),
+			URL: f.Form.Path(f.VIN),
+		}
+		if f.Vehicle != "" {
+			card.Subtitle = i18n.Raw(cmp.Or(f.Customer, f.VIN))
+		}
+		if f.Due != "" {
+			if card.Status = (ui.Cell{Tone: "none", Text: i18n.M("board.due", "day", i18n.Day(f.Due))}); f.Due < today {
+				card.Status = ui.Cell{Tone: "bad", Text: i18n.M("follow_up.overdue", "day", i18n.Day(f.Due))}
+			}
+		}
+		column := &board[slices.Index(forms, f.Form.Name)]
+		if column.Add(card, followUpsPath); page.Next != "" {
+			column.MoreURL = followUpsPath
 		}
 	}
-	if r.Principal.Can(recording.RecordReadings) {
-		view.FollowUps, err = a.followUps(r)
+	return board, err
+}
+
+// recallBoard shows a manufacturer the progress of its open recalls.
+func (a *Area) recallBoard(r *ui.Request) ([]ui.BoardColumn, error) {
+	if !r.HostIs("MFR") || !r.Principal.Can(authz.ViewReports) {
+		return nil, nil
 	}
-	return view, err
+	page, err := a.Recalls.List(r.Context(), r.Principal, "")
+	column := ui.BoardColumn{Title: i18n.M("menu.recalls")}
+	for _, s := range page.Items {
+		if !s.Closed {
+			column.Add(ui.BoardCard{
+				Title: i18n.Raw(s.Number), Subtitle: i18n.Raw(s.Component), URL: "/recalls/" + s.Number,
+				Status: ui.Cell{Tone: "info", Text: recallProgress(s)},
+			}, "/recalls")
+		}
+	}
+	if page.Next != "" {
+		column.MoreURL = "/recalls"
+	}
+	if len(column.Cards) == 0 {
+		return nil, err
+	}
+	return []ui.BoardColumn{column}, err
+}
+
+// applicationTodos lists the applications for the portal that await a decision.
+func (a *Area) applicationTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(authz.ManagePortal) {
+		return ui.Todos{}, nil
+	}
+	page, err := a.Clients.Applications(r.Context(), r.Principal, "")
+	all := ui.Link{Label: i18n.M("application.list"), URL: "/clients"}
+	return ui.FirstTodos(page, all, func(application clientaccounts.Application) ui.Todo {
+		return ui.Todo{
+			Tone: "warn", Text: i18n.M("application.todo", "name", application.Contact().Name),
+			Detail: i18n.Join(application.Kind.Label(), i18n.Value(i18n.Date(application.At))),
+			URL:    fmt.Sprint("/applications/", application.ID), Action: i18n.M("todo.review"),
+		}
+	}), err
+}
+
+const followUpsPath = "/follow-ups"
+
+func (a *Area) showFollowUps(r *ui.Request) error {
+	table, err := a.followUps(r)
+	if err != nil {
+		return err
+	}
+	return r.Render(http.StatusOK, r.Page("follow-ups", "today", i18n.M("follow_up.heading")), table)
 }
 
 func (a *Area) followUps(r *ui.Request) (ui.Table, error) {

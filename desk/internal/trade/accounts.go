@@ -20,7 +20,10 @@ type accountsView struct {
 	Facts               []form.Fact
 	Accounts, Documents ui.Table
 	Forms               []form.View
-	ShowReceipts        bool
+	Seller billing.Seller
+	Debts billing.Debts
+	Trend *ui.Chart
+	Filters form.View
 }
 
 func accountPath(customer int64) string { return fmt.Sprintf("/billing/%d", customer) }
@@ -35,7 +38,8 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 	if err != nil {
 		return err
 	}
-	documents, err := p.Billing.Documents(ctx, by, r.FormValue("documents"))
+	selection := billing.Selection(r.FormValue("show"))
+	documents, err := p.Billing.Documents(ctx, by, selection, r.FormValue("documents"))
 	if err != nil {
 		return err
 	}
@@ -43,9 +47,18 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 	if err != nil {
 		return err
 	}
+	debts, err := p.Billing.Debts(ctx, by)
+	if err != nil {
+		return err
+	}
+	months, err := p.Billing.Trend(ctx, by, 0)
+	if err != nil {
+		return err
+	}
 	view := accountsView{
+		Seller: seller, Debts: debts, Trend: trendChart(seller, months), Filters: documentFilter(selection),
 		Accounts: accountTable(r, accounts), Documents: p.documentTable(r, documents),
-		Forms: []form.View{r.Present(importSpec, errs)}, ShowReceipts: by.Can(authz.ViewAudit),
+		Forms: []form.View{r.Present(importSpec, errs)},
 	}
 	if added := ui.WholeNumber(r.FormValue("added")); added >= 0 {
 		result := i18n.M("billing.imported", "added", added, "skipped", ui.WholeNumber(r.FormValue("skipped")))
@@ -61,6 +74,16 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		view.Forms = append(view.Forms, r.Present(sellerSpec(r, seller), errs))
 	}
 	return r.Render(ui.FormStatus(errs), r.Page("billing", "billing", i18n.M("menu.billing")), view)
+}
+
+func documentFilter(chosen billing.Selection) form.View {
+	return form.View{Action: "/billing#documents", Spec: form.Spec{Name: "filter", Fields: []form.Field{{
+		Name: "show", Kind: form.Select, Label: i18n.M("column.state"), Value: string(chosen), Options: []form.Option{
+			{Label: i18n.M("list.all")},
+			{Value: string(billing.UnpaidInvoices), Label: i18n.M("billing.unpaid")},
+			{Value: string(billing.OverdueInvoices), Label: i18n.M("billing.overdue_invoices")},
+		},
+	}}}}
 }
 
 func (p accountsPage) Submit(r *ui.Request, files []form.Upload) (string, error) {
@@ -97,6 +120,7 @@ type statementView struct {
 	billing.Account
 	Retained        billing.Retained
 	Unpaid, Entries ui.Table
+	Trend *ui.Chart
 	Forms           []form.View
 }
 
@@ -110,7 +134,12 @@ func (p statementPage) Render(r *ui.Request, errs form.Errors) error {
 	if err != nil {
 		return err
 	}
+	months, err := p.Billing.Trend(r.Context(), r.Principal, customer)
+	if err != nil {
+		return err
+	}
 	view := statementView{
+		Trend: trendChart(statement.Seller, months),
 		Account: statement.Account, Unpaid: p.documentTable(r, unpaid), Entries: entryTable(r, statement),
 	}
 	if statement.Erased {

@@ -64,7 +64,7 @@ func cartContents(cart orders.Cart) section {
 	update.Footnote = label("quantities.help")
 	for i, item := range cart.Items {
 		offer := cart.Offers[i]
-		price, supply := valueCell(offer.Net), availability(offer)
+		price, supply := ui.MoneyCell(offer.Net), availability(offer)
 		switch {
 		case offer.ID == 0:
 			supply = ui.Cell{Tone: "bad", Text: i18n.M("parts.error.unknown", "number", item.Number)}
@@ -74,7 +74,7 @@ func cartContents(cart orders.Cart) section {
 			contents.Forms = []*form.View{accept}
 		}
 		addRow(&contents.Table,
-			partCell(item.Number, offer.Name), ui.TextCell(item.VIN), valueCell(item.Quantity), price, supply)
+			partCell(item.Number, offer.Name), ui.TextCell(item.VIN), ui.NumberCell(item.Quantity), price, supply)
 		update.Fields = append(update.Fields, lineQuantityField(i, item.Number, item.VIN, item.Quantity))
 		accept.Fields = append(accept.Fields, hidden(fmt.Sprintf("prices[%d]", i), offer.Net.Hundredths))
 	}

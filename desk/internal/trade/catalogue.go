@@ -19,7 +19,7 @@ import (
 func (p shopPages) search(r *ui.Request, v *view) error {
 	v.Title = label("catalogue")
 	v.Filter = filter(r,
-		optional("q", form.Text), optional("vin", form.Text), optional("model", form.Text), optional("year", form.Text),
+		optional("q", form.Search), optional("vin", form.Text), optional("model", form.Text), optional("year", form.Text),
 		choiceOrAny("available", []form.Option{{Value: "1", Label: label("in_stock")}}))
 	in := input{form.Submission{Values: r.URL.Query()}}
 	model, err := p.Orders.ModelOf(r.Context(), r.Principal, in.text("vin"), in.text("model"), in.text("year"))
@@ -42,9 +42,10 @@ func (p shopPages) search(r *ui.Request, v *view) error {
 		results.Title = i18n.M("parts.for_model", "model", describeFitment(vehicle))
 	}
 	for _, offer := range found.Items {
-		addRow(&results.Table, offerCell(offer, in.text("vin")), valueCell(offer.Net), availability(offer))
+		addRow(&results.Table, offerCell(offer, in.text("vin")), ui.MoneyCell(offer.Net), availability(offer))
 	}
 	results.Table.Pager = r.Pager("after", found.Next)
+	results.Table.Empty = r.Printer.Text(label("catalogue.none"))
 	v.add(results)
 	return nil
 }
@@ -123,14 +124,14 @@ func (p shopPages) part(r *ui.Request, v *view) error {
 
 	levels := newTable("warehouse", "available", "ready")
 	for _, level := range part.Stock {
-		addRow(&levels, ui.TextCell(level.Name), valueCell(level.Available()), ui.Cell{Text: workingDays(level.Days)})
+		addRow(&levels, ui.TextCell(level.Name), ui.NumberCell(level.Available()), ui.Cell{Text: workingDays(level.Days)})
 	}
 	v.add(section{Title: label("stock"), Table: levels})
 
 	prices := newTable("date", "list_price", "version")
 	for _, price := range part.Prices {
 		amount := scalar.Amount{Hundredths: price.Hundredths, Currency: part.Net.Currency}
-		addRow(&prices, ui.DateCell(price.Since), valueCell(amount), valueCell(price.Version))
+		addRow(&prices, ui.DateCell(price.Since), ui.MoneyCell(amount), ui.NumberCell(price.Version))
 	}
 	v.add(section{Title: label("price_history"), Table: prices})
 	if r.Principal.Can(parts.SupplyParts) {

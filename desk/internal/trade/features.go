@@ -41,7 +41,14 @@ func Billing(a *Area) platform.Feature {
 				Position: 90, Group: ui.GroupTrade, Section: "billing", Icon: "document",
 				Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ManageBilling, Kinds: sellers,
 			}},
+			Tabs: []ui.MenuItem{
+				{Position: 10, Section: "billing", Label: i18n.M("billing.invoices"), URL: "/billing", Permission: authz.ManageBilling},
+				{Position: 20, Section: "billing", Label: i18n.M("receipts.all"), URL: "/receipts", Permission: authz.ViewAudit, Kinds: sellers},
+			},
 			Routes: p.staffRoutes(),
+			Finders: []ui.Finder{p.finder(authz.ManageBilling)},
+			Todos: []ui.TodoSource{p.todos},
+			Setup: []ui.SetupSource{p.setup},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
@@ -50,6 +57,7 @@ func Billing(a *Area) platform.Feature {
 			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
 				ui.Handle("GET /billing", authz.ViewInvoices, ui.Show(statementPage{p}))),
+Finders: []ui.Finder{p.finder(authz.ViewInvoices)},
 		},
 		Tasks: []jobs.Task{{Name: "retention", Every: time.Minute, Run: func(ctx context.Context) error {
 			return a.DB.Update(ctx, billing.AnonymiseExpired)
@@ -94,14 +102,15 @@ func Parts(a *Area) platform.Feature {
 				Position: 80, Group: ui.GroupTrade, Section: "parts", Icon: "parts",
 				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts, Kinds: sellers,
 			}},
-			Routes: append(p.sharedRoutes(), p.staffRoutes()...), Endpoints: endpoints,
+			Tabs: shopTabs(), Routes: append(p.sharedRoutes(), p.staffRoutes()...), Endpoints: endpoints,
+			Finders: p.finders(), Todos: []ui.TodoSource{p.orderTodos, p.requestTodos},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
 				Position: 40, Group: ui.GroupTrade, Section: "parts", Icon: "parts",
 				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts,
 			}},
-			Routes: p.sharedRoutes(), Endpoints: endpoints,
+			Tabs: shopTabs(), Routes: p.sharedRoutes(), Endpoints: endpoints, Finders: p.finders(),
 		},
 		Data: privacy.Data{
 			Impersonal: []string{

@@ -38,17 +38,24 @@ func (p shopPages) addOrders(r *ui.Request, v *view, f orders.Filter) error {
 	}
 	list := newTable("order", "reference", "date", "state", "total")
 	for _, o := range found.Items {
-		state := ui.Cell{Text: o.State.Label()}
+		state := stateBadge(o.State)
 		if slices.ContainsFunc(o.Lines, func(l orders.Line) bool { return l.BackOrdered() > 0 }) {
 			state.Detail = label("back_order")
 		}
 		addRow(&list,
 			ui.Cell{Text: i18n.Raw(o.Number()), Detail: buyerName(r, o.Client, o.ClientName), URL: orders.Path(o.ID)},
-			ui.TextCell(o.Reference), valueCell(i18n.Day(o.Day)), state, valueCell(o.Total()))
+			ui.TextCell(o.Reference), ui.DayCell(o.Day), state, ui.MoneyCell(o.Total()))
 	}
 	list.Pager = r.Pager("after", found.Next)
-	v.add(section{Table: list})
+	v.add(section{Table: list.Or(r.Printer.Text(label("orders.none")))})
 	return nil
+}
+
+func stateBadge(state orders.State) ui.Cell {
+	tones := map[orders.State]string{
+		orders.AwaitingApproval: "warn", orders.WarrantyReview: "warn", orders.Delivered: "good", orders.Cancelled: "none",
+	}
+	return ui.Cell{Tone: cmp.Or(tones[state], "info"), Text: state.Label()}
 }
 
 // summarise adds the terms and lines of a real or test order.
@@ -59,7 +66,7 @@ func summarise(v *view, o *orders.Order) {
 		v.tile("fee", i18n.Value(o.Amount(o.Fee)))
 	}
 	v.tile("reference", i18n.Raw(o.Reference))
-	lines := section{Table: newTable("part", "vehicle", "quantity", "price", "state", "promised")}
+	lines := section{Title: label("lines"), Table: newTable("part", "vehicle", "quantity", "price", "state", "promised")}
 	if o.Address != "" {
 		lines.Text = i18n.M("parts.deliver_to", "address", o.Address)
 	}
@@ -70,9 +77,9 @@ func summarise(v *view, o *orders.Order) {
 		}
 		var promised ui.Cell
 		if l.Cancelled < l.Quantity {
-			promised = valueCell(i18n.Day(l.Promised))
+			promised = ui.DayCell(l.Promised)
 		}
-		addRow(&lines.Table, partCell(l.Number, l.Name), vehicle, valueCell(l.Quantity), valueCell(o.Amount(l.Price)),
+		addRow(&lines.Table, partCell(l.Number, l.Name), vehicle, ui.NumberCell(l.Quantity), ui.MoneyCell(o.Amount(l.Price)),
 			ui.Cell{Text: progress(l)}, promised)
 	}
 	v.add(lines)
@@ -104,8 +111,7 @@ func (p shopPages) order(r *ui.Request, v *view) error {
 		return err
 	}
 	v.Title = i18n.M("parts.order_title", "number", o.Number())
-	v.tile("state", o.State.Label())
-	v.tile("client", buyerName(r, o.Client, o.ClientName))
+	v.Status, v.Subtitle = stateBadge(o.State), buyerName(r, o.Client, o.ClientName)
 	summarise(v, o)
 
 	actions := section{Forms: orderForms(r.Principal, o)}
@@ -157,7 +163,7 @@ func history(by authz.Principal, client int64, events []orders.Event) section {
 		if client != 0 && by.CanForClient(client, authz.ManageBilling, parts.ViewParts) {
 			proof = link(label("receipt"), receipts.Path(event.Receipt))
 		}
-		addRow(&list, valueCell(event.At), ui.Cell{Text: i18n.M("audit." + event.Action)}, proof)
+		addRow(&list, ui.Cell{Text: i18n.Value(event.At)}, ui.Cell{Text: i18n.M("audit." + event.Action)}, proof)
 	}
 	return section{Title: label("history"), Table: list}
 }

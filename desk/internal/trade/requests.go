@@ -43,7 +43,7 @@ func (p shopPages) requestList(r *ui.Request, v *view) error {
 			if p.overdue(request) {
 				due.Tone, due.Detail = "bad", label("overdue")
 			}
-			addRow(&list, title, ui.TextCell(request.Part), ui.Cell{Text: request.Stage.Label()}, due)
+			addRow(&list, title, ui.TextCell(request.Part), ui.Cell{Tone: "none", Text: request.Stage.Label()}, due)
 		}
 		list.Pager = r.Pager(group, found.Next)
 		v.add(section{Title: label(group), Table: list})
@@ -74,8 +74,7 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 		return err
 	}
 	v.Title = requestTitle(request)
-	v.tile("state", request.Stage.Label())
-	v.tile("client", buyerName(r, request.Client, request.ClientName))
+	v.Status, v.Subtitle = ui.Cell{Tone: "info", Text: request.Stage.Label()}, buyerName(r, request.Client, request.ClientName)
 	v.tile("quantity", i18n.Value(request.Quantity))
 	v.tile("due", ui.DateCell(request.Due).Text)
 	if p.overdue(request) {

@@ -55,7 +55,8 @@ func (p shopPages) staffRoutes() []ui.Route {
 	}
 }
 
-var tabs = []ui.MenuItem{
+func shopTabs() []ui.MenuItem {
+tabs := []ui.MenuItem{
 	{Label: label("catalogue"), URL: "/parts", Permission: parts.ViewParts},
 	{Label: label("cart"), URL: cartPath, Permission: parts.OrderParts},
 	{Label: label("orders"), URL: "/parts/orders", Permission: parts.ViewParts},
@@ -65,12 +66,17 @@ var tabs = []ui.MenuItem{
 	{Label: label("pricing"), URL: "/parts/pricing", Permission: parts.PriceParts},
 	{Label: label("settings"), URL: settingsPath, Permission: parts.ViewParts},
 }
+for i := range tabs {
+tabs[i].Section = "parts"
+}
+return tabs
+}
 
 // view is the data of shop.html.
 type view struct {
 	Title    i18n.Message
-	Path     string
-	Tabs     []ui.Cell
+	Subtitle i18n.Message
+	Status ui.Cell
 	Notices  []form.Fact
 	Tiles    []ui.Cell
 	Filter   *form.View
@@ -85,6 +91,9 @@ type section struct {
 	Forms       []*form.View
 }
 
+// Boxed reports whether the section has content that belongs in a card. Links and forms alone have their own frames.
+func (s section) Boxed() bool { return !s.Title.IsZero() || !s.Text.IsZero() || s.Table.Columns != nil }
+
 func (v *view) add(s section) { v.Sections = append(v.Sections, s) }
 
 func (v *view) notice(tone string, text i18n.Message) {
@@ -98,15 +107,9 @@ func (v *view) tile(name string, value i18n.Message) {
 }
 
 func (v *view) render(r *ui.Request, status int) error {
-	v.Path = r.URL.Path
 	section := "parts"
-	if v.Path == tokensPath {
+	if r.URL.Path == tokensPath {
 		section = "flows"
-	}
-	for _, tab := range tabs {
-		if section == "parts" && r.Principal.Can(tab.Permission) {
-			v.Tabs = append(v.Tabs, link(tab.Label, tab.URL))
-		}
 	}
 	return r.Render(status, ui.Page{Template: "shop", Title: v.Title, Section: section, URL: r.URL.RequestURI()}, v)
 }

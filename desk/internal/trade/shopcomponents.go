@@ -22,10 +22,6 @@ func label(name string) i18n.Message { return i18n.M("parts." + name) }
 
 func link(text i18n.Message, target string) ui.Cell { return ui.Cell{Text: text, URL: target} }
 
-func valueCell[T int64 | scalar.Amount | i18n.Day | time.Time](value T) ui.Cell {
-	return ui.Cell{Text: i18n.Value(value)}
-}
-
 func partCell(number, name string) ui.Cell {
 	return ui.Cell{Text: i18n.Raw(number), Detail: i18n.Raw(name), URL: "/parts/items/" + url.PathEscape(parts.Key(number))}
 }

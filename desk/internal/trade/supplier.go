@@ -51,7 +51,7 @@ func (p shopPages) addMovements(r *ui.Request, v *view, part int64) error {
 		if m.Order != 0 {
 			kind.URL = orders.Path(m.Order)
 		}
-		addRow(&list, valueCell(m.At), ui.TextCell(m.Warehouse.Name), kind, valueCell(m.OnHand), valueCell(m.Reserved))
+		addRow(&list, ui.Cell{Text: i18n.Value(m.At)}, ui.TextCell(m.Warehouse.Name), kind, ui.NumberCell(m.OnHand), ui.NumberCell(m.Reserved))
 	}
 	list.Pager = r.Pager("after", found.Next)
 	confirmBooking(r, v)
@@ -98,8 +98,8 @@ func (p shopPages) pricing(r *ui.Request, v *view) error {
 	}
 	list := newTable("version", "date", "menu", "changed", "withdrawn")
 	for _, version := range versions.Items {
-		addRow(&list, valueCell(version.Number), valueCell(version.At), valueCell(version.Listed),
-			valueCell(version.Changed), valueCell(version.Withdrawn))
+		addRow(&list, ui.NumberCell(version.Number), ui.Cell{Text: i18n.Value(version.At)}, ui.NumberCell(version.Listed),
+			ui.NumberCell(version.Changed), ui.NumberCell(version.Withdrawn))
 	}
 	list.Pager = r.Pager("after", versions.Next)
 	upload := foldedForm("import",

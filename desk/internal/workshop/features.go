@@ -18,6 +18,7 @@ var visitAssets embed.FS
 
 // Visits is the check-in of vehicles, and their repair orders.
 func Visits(a *Area) platform.Feature {
+	p := visitPages{a}
 	return platform.Feature{
 		Name:        "workshop/visits",
 		Permissions: []authz.Permission{authz.ViewVisits, authz.EnterVisits},
@@ -26,8 +27,15 @@ func Visits(a *Area) platform.Feature {
 			Menu: []ui.MenuItem{{
 				Position: 20, Section: "visit", Icon: "spanner",
 				Label: i18n.M("menu.visit"), URL: "/visit", Permission: authz.EnterVisits, Kinds: []string{"DLR"},
+			}, {
+				Position: 26, Section: "orders", Icon: "document",
+				Label: i18n.M("orders.title"), URL: "/orders", Permission: authz.EnterVisits, Kinds: []string{"DLR"},
 			}},
-			Routes: visitPages{a}.routes(),
+			Routes: p.routes(),
+			Finders: []ui.Finder{
+				{Position: 30, Name: "orders", Title: i18n.M("orders.title"), Permission: authz.EnterVisits, Find: p.find},
+			},
+			Setup: []ui.SetupSource{p.setup},
 		},
 		Data: privacy.Data{
 			Personal:   []string{"visits"},

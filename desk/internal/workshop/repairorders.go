@@ -3,12 +3,10 @@ package workshop
 import (
 	"errors"
 	"net/http"
-	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
@@ -59,7 +57,7 @@ func (p visitPages) review(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(http.StatusOK, ui.Page{Template: "visit-review", Title: i18n.M("repair.review"), Section: "visit"}, view)
+	return r.Render(http.StatusOK, ui.Page{Template: "visit-review", Title: i18n.M("repair.review"), Section: "orders"}, view)
 }
 
 func (p visitPages) finish(r *ui.Request) error {
@@ -104,7 +102,7 @@ func (p visitPages) jobSheet(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(http.StatusOK, ui.Page{Template: "job-sheet", Title: i18n.M("repair.sheet"), Section: "visit"}, view)
+	return r.Render(http.StatusOK, ui.Page{Template: "job-sheet", Title: i18n.M("repair.sheet"), Section: "orders"}, view)
 }
 
 func (p visitPages) lookUpOrder(r *ui.Request, v *visits.Visit) (orderView, error) {
@@ -113,29 +111,4 @@ func (p visitPages) lookUpOrder(r *ui.Request, v *visits.Visit) (orderView, erro
 		return orderView{}, err
 	}
 	return p.newOrderView(r, review)
-}
-
-// Table lists the vehicles in the workshop.
-func Table(r *ui.Request, orders store.Page[visits.Row], now time.Time) ui.Table {
-	table := ui.Table{
-		Columns: r.SortableColumns("open", "vehicle", "plate", "customer", "state", "due"),
-		Pager:   r.Pager("open", orders.Next),
-	}
-	today := now.In(r.Printer.Zone).Format(time.DateOnly)
-	for _, order := range orders.Items {
-		vehicle := ui.Cell{Text: i18n.Raw(order.Vehicle), URL: "/visit/" + order.ID}
-		if order.VehicleName != "" {
-			vehicle.Text, vehicle.Detail = i18n.Raw(order.VehicleName), vehicle.Text
-		}
-		state := ui.Cell{Text: order.Stage.Label(), Detail: i18n.Raw(order.Order)}
-		if order.Flagged {
-			state.Tone, state.Detail = "bad", i18n.M("repair.flagged")
-		}
-		due := ui.Cell{Text: i18n.Value(i18n.Day(order.Expected))}
-		if order.Expected < today && order.Stage != visits.Ready && order.Stage != visits.Collected {
-			due.Tone, due.Detail = "warn", i18n.M("repair.late")
-		}
-		table.Rows = append(table.Rows, []ui.Cell{vehicle, ui.TextCell(order.Plate), ui.TextCell(order.Customer), state, due})
-	}
-	return table
 }

@@ -19,6 +19,7 @@ type visitPages struct{ *Area }
 
 func (p visitPages) routes() []ui.Route {
 	return []ui.Route{
+		ui.Handle("GET /orders", authz.EnterVisits, p.list),
 		ui.Handle("GET /visit", authz.EnterVisits, p.begin),
 		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
 		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
@@ -48,7 +49,11 @@ func (p visitPages) begin(r *ui.Request) (err error) {
 		}
 		return r.Redirect(EditURL(v))
 	}
-	v := p.Visits.Begin(r.Context(), r.FormValue("vin"))
+	vin, err := p.Vehicles.ResolvePlate(r.Context(), r.Principal, r.FormValue("vin"))
+	if err != nil {
+		return err
+	}
+	v := p.Visits.Begin(r.Context(), vin)
 	if v.Details, err = p.Visits.DefaultDetails(r.Context(), r.Principal); err != nil {
 		return err
 	}
@@ -64,6 +69,13 @@ func (p visitPages) show(r *ui.Request) error {
 		return p.showForm(r, v)
 	}
 	return p.renderSaved(r, v, nil)
+}
+
+// readTyped is like readEdit, but also accepts the plate of a known vehicle in place of its VIN.
+func (p visitPages) readTyped(r *ui.Request) (edit visits.Edit, err error) {
+	edit = readEdit(r)
+	edit.VIN, err = p.Vehicles.ResolvePlate(r.Context(), r.Principal, edit.VIN)
+	return edit, err
 }
 
 // readEdit parses the form. If the user pressed a button that adds a line, it adds that line.
@@ -85,7 +97,11 @@ func readEdit(r *ui.Request) visits.Edit {
 
 // check stores a draft and shows the form again. The page's script calls it while the user types.
 func (p visitPages) check(r *ui.Request) error {
-	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, readEdit(r))
+	edit, err := p.readTyped(r)
+	if err != nil {
+		return err
+	}
+	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, edit)
 	if err != nil {
 		return redirectConflict(r, err)
 	}
@@ -96,7 +112,10 @@ func (p visitPages) check(r *ui.Request) error {
 }
 
 func (p visitPages) save(r *ui.Request) error {
-	edit := readEdit(r)
+	edit, err := p.readTyped(r)
+	if err != nil {
+		return err
+	}
 	blocked, err := p.Visits.Save(r.Context(), r.Principal, edit)
 	if err != nil {
 		return redirectConflict(r, err)
@@ -120,7 +139,7 @@ func redirectConflict(r *ui.Request, err error) error {
 }
 
 func (p visitPages) saveExpired(r *ui.Request) (resumeURL string) {
-	edit := readEdit(r)
+	edit, _ := p.readTyped(r) // if the plate cannot be looked up, the draft retains it as typed
 	edit.Expired = true
 	v, err := p.Visits.SaveDraft(r.Context(), r.Principal, edit)
 	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {

@@ -37,6 +37,8 @@ type visitFormView struct {
 	SuggestedWork []i18n.Message
 	ShowPrices    bool
 	EditContact   bool
+	Booking       bool      // the user came to book an appointment
+	Existing      []ui.Cell // the vehicle's other bookings and open orders
 }
 
 // Ticked reports whether an operation of the service plan is selected.
@@ -81,8 +83,13 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
 		return err
 	}
+	if view.Existing, err = p.existingOrders(r, review.Visit); err != nil {
+		return err
+	}
 	if view.Stage != "" {
 		view.Heading = i18n.M("repair.title")
+	} else if view.Booking = r.FormValue("book") != ""; view.Booking {
+		view.Heading = i18n.M("visit.book")
 	}
 	for len(view.Lines) < minVisitLines {
 		view.Lines = append(view.Lines, visits.Line{})
@@ -94,10 +101,37 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 		}
 	}
 	page := ui.Page{Template: "visit", Title: view.Heading, Section: "visit"}
+	if view.Stage != "" {
+		page.Section = "orders"
+	}
 	if view.Revision > 0 {
 		page.URL = EditURL(view.Visit)
 	}
 	return r.Render(status, page, view)
+}
+
+// existingOrders lists the bookings and open orders that a new check-in would duplicate.
+func (p visitPages) existingOrders(r *ui.Request, v *visits.Visit) (links []ui.Cell, err error) {
+	if v.Stage != "" || v.Vehicle == "" {
+		return nil, nil
+	}
+	current, err := p.Visits.Matching(r.Context(), r.Principal, []string{v.Vehicle}, "", "")
+	for _, order := range current.Items {
+		switch order.Stage {
+		case visits.Booked:
+			links = append(links, ui.Cell{
+				Text: i18n.M("visit.existing.booking", "day", i18n.Day(order.Expected)), URL: order.Path() + "?go=on",
+				Detail: i18n.M("visit.existing.use_booking"),
+			})
+		case visits.Collected:
+		default:
+			links = append(links, ui.Cell{
+				Text: i18n.M("visit.existing.order", "stage", order.Stage.Label()), URL: order.Path(),
+				Detail: i18n.M("visit.existing.open_order"),
+			})
+		}
+	}
+	return links, err
 }
 
 // contactOnFile returns the plate and customer of a vehicle, if the VIN is valid and the user may see them.
@@ -155,6 +189,25 @@ type savedVisitView struct {
 	Errors       form.Errors
 }
 
+// Steps returns the order's progress. A cancelled order has none.
+func (v savedVisitView) Steps() (steps []step) {
+	current := slices.IndexFunc(lanes, func(l lane) bool { return slices.Contains(l.stages, v.Stage) })
+	for i, l := range lanes {
+		if current >= 0 && (l.name != "waiting" || i == current) {
+			steps = append(steps, step{Label: l.label(), Done: i < current, Current: i == current})
+		}
+	}
+	return steps
+}
+
+// Badge returns the order's stage.
+func (v savedVisitView) Badge() ui.Cell { return stageBadge(v.Stage) }
+
+type step struct {
+	Label         i18n.Message
+	Done, Current bool
+}
+
 func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Errors) (err error) {
 	view := savedVisitView{
 		Heading: i18n.M("repair.title"), Pending: v.Outcome.Has(submit.Pending),
@@ -180,6 +233,6 @@ func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Er
 			view.SentFiles++
 		}
 	}
-	page := ui.Page{Template: "visit-saved", Title: view.Heading, Section: "visit", URL: v.Path()}
+	page := ui.Page{Template: "visit-saved", Title: view.Heading, Section: "orders", URL: v.Path()}
 	return r.Render(ui.FormStatus(problems), page, view)
 }

@@ -98,8 +98,17 @@ func (s *Service) items(
 }
 
 // Closed returns a page of the cases that have ended, most recently opened first.
-func (s *Service) Closed(ctx context.Context, by authz.Principal, after string) (store.Page[readmodel.ClosedCase], error) {
-	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[readmodel.ClosedCase], error) {
+func (s *Service) Closed(ctx context.Context, by authz.Principal, after string) (store.Page[readmodel.ListedCase], error) {
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[readmodel.ListedCase], error) {
 		return readmodel.ListClosedCases(tx, by, after)
+	})
+}
+
+// Matching returns a page of the cases that a search finds; see readmodel.MatchingCases.
+func (s *Service) Matching(
+	ctx context.Context, by authz.Principal, vins []string, text, after string,
+) (store.Page[readmodel.ListedCase], error) {
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[readmodel.ListedCase], error) {
+		return readmodel.MatchingCases(tx, by, vins, text, after)
 	})
 }

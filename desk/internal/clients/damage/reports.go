@@ -116,13 +116,15 @@ func (s *Service) List(ctx context.Context, by authz.Principal, after string) (s
 	})
 }
 
-// Waiting counts the reports that await a response from the given member of staff.
-func (s *Service) Waiting(ctx context.Context, by authz.Principal) (int, error) {
-	if !by.Can(authz.OpenCases) {
-		return 0, nil
+// Waiting returns the oldest reports that await the dealer's response.
+func (s *Service) Waiting(ctx context.Context, by authz.Principal, limit int) (store.Page[Report], error) {
+	if err := by.Require(authz.OpenCases); err != nil {
+		return store.Page[Report]{}, err
 	}
-	return store.Read(ctx, s.DB, func(tx *store.Tx) (int, error) {
-		return store.Value[int](tx, `SELECT count(*) FROM damage_reports WHERE waiting = 1`)
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Report], error) {
+		return store.List(tx, s.scanner(tx), store.Query{
+			Select: columns, From: "damage_reports", Where: "waiting = 1", Key: []string{"id"}, Limit: limit,
+		})
 	})
 }
 

@@ -14,7 +14,8 @@ var outcomeKinds = []string{visitKind, "service", "sale", "online_order"}
 // Groups holds a number for each of a campaign's two groups.
 type Groups struct{ Contacted, Control int64 }
 
-func (g *Groups) add(other Groups) {
+// Add adds to the numbers of both groups.
+func (g *Groups) Add(other Groups) {
 	g.Contacted += other.Contacted
 	g.Control += other.Control
 }
@@ -31,6 +32,23 @@ type Outcome struct {
 type Results struct {
 	Members  Groups
 	Outcomes []Outcome
+	// FirstResponses counts the members by the day (YYYY-MM-DD) of their first outcome of any kind.
+	FirstResponses map[string]Groups
+}
+
+func (r *Results) addResponses(day string, more Groups) {
+	if r.FirstResponses == nil {
+		r.FirstResponses = map[string]Groups{}
+	}
+	groups := r.FirstResponses[day]
+	groups.Add(more)
+	r.FirstResponses[day] = groups
+}
+
+// response holds one customer's facts of a kind.
+type response struct {
+	Events   int64  `json:"events"`
+	FirstDay string `json:"first"`
 }
 
 // Measure returns a campaign's results, or store.ErrNotFound until the campaign is ready.
@@ -59,10 +77,13 @@ func (s *Service) Measure(ctx context.Context, by authz.Principal, id int64) (Re
 		return Results{}, err
 	}
 	for _, part := range parts {
-		total.Members.add(part.Members)
+		total.Members.Add(part.Members)
+		for day, groups := range part.FirstResponses {
+			total.addResponses(day, groups)
+		}
 		for i, outcome := range part.Outcomes {
-			total.Outcomes[i].Customers.add(outcome.Customers)
-			total.Outcomes[i].Events.add(outcome.Events)
+			total.Outcomes[i].Customers.Add(outcome.Customers)
+			total.Outcomes[i].Events.Add(outcome.Events)
 		}
 	}
 	return total, nil
@@ -85,6 +106,7 @@ func (c Campaign) measure(tx *store.Tx, customers idRange, outcomes []Outcome) (
 	for customer := range inControl {
 		count(&results.Members, customer, 1)
 	}
+	firstDays := map[int64]string{}
 	for i, outcome := range outcomes {
 		if !outcome.Available {
 			continue
@@ -93,9 +115,16 @@ func (c Campaign) measure(tx *store.Tx, customers idRange, outcomes []Outcome) (
 		if err != nil {
 			return Results{}, err
 		}
-		for customer, n := range events {
+		for customer, found := range events {
 			count(&results.Outcomes[i].Customers, customer, 1)
-			count(&results.Outcomes[i].Events, customer, n)
+			count(&results.Outcomes[i].Events, customer, found.Events)
+			firstDays[customer] = min(cmp.Or(firstDays[customer], found.FirstDay), found.FirstDay)
+		}
+	}
+	for customer, day := range firstDays {
+		var member Groups
+		if count(&member, customer, 1); member != (Groups{}) {
+			results.addResponses(day, member)
 		}
 	}
 	return results, nil
@@ -111,15 +140,15 @@ func (c Campaign) readGroups(tx *store.Tx, customers idRange) (inControl map[int
 }
 
 // readEvents counts each customer's visible facts of a kind within the campaign's period.
-func (c Campaign) readEvents(tx *store.Tx, customers idRange, kind string) (events map[int64]int64, err error) {
+func (c Campaign) readEvents(tx *store.Tx, customers idRange, kind string) (events map[int64]response, err error) {
 	first, last := c.Period()
 	q := newQuery(tx, c.Filter, customers)
-	matches := q.matches(clause{kind: kind, fields: []string{"date"}, conditions: []Condition{
+	matches := q.matches(clause{kind: kind, columns: ", f.fields ->> 'date' AS day", fields: []string{"date"}, conditions: []Condition{
 		{Field: "date", Operator: From, Value: first},
 		{Field: "date", Operator: Until, Value: min(last, dayOf(tx.Now()))},
 	}})
-	err = tx.Get(`SELECT json_group_object(customer, events) FROM (
-		SELECT customer, count(DISTINCT item) AS events FROM (`+matches+`) GROUP BY customer)`,
+	err = tx.Get(`SELECT json_group_object(customer, json_object('events', events, 'first', first)) FROM (
+		SELECT customer, count(DISTINCT item) AS events, min(day) AS first FROM (`+matches+`) GROUP BY customer)`,
 		q.args...).Scan(store.JSON(&events))
 	return events, err
 }

@@ -51,7 +51,7 @@ func (q *query) campaignMembers(campaign int64) string {
 		` AND ` + q.inRange("customer") + ` AND customer NOT IN (` + q.objectors() + `)`
 	for _, c := range q.clauses(false) {
 		if isHandedOver(c.kind, q.Function) {
-			statement += ` AND EXISTS (` + q.received(c.fields) + ` AND f.customer = m.customer AND f.kind = ` +
+			statement += ` AND EXISTS (` + q.received(c.fields, "") + ` AND f.customer = m.customer AND f.kind = ` +
 				q.bind(c.kind) + `)`
 		}
 	}
@@ -75,22 +75,22 @@ func (q *query) matches(c clause) string {
 	}
 	switch {
 	case isHandedOver(c.kind, q.Function):
-		return q.received(c.fields) + ` AND ` + q.inRange("f.customer") + ` AND ` + where
+		return q.received(c.fields, c.columns) + ` AND ` + q.inRange("f.customer") + ` AND ` + where
 	case isFromLog(c.kind):
-		return `SELECT r.customer, f.vehicle || '/' || f.number AS item
+		return `SELECT r.customer, f.vehicle || '/' || f.number AS item` + c.columns + `
 			FROM registrations r CROSS JOIN log_facts f ON f.vehicle = r.vehicle CROSS JOIN vehicles v ON v.id = r.vehicle
 			WHERE ` + q.inRange("r.customer") + ` AND ` + where + ` AND v.has_customer
-			UNION ALL SELECT c.customer, f.vehicle || '/' || f.number
+			UNION ALL SELECT c.customer, f.vehicle || '/' || f.number` + c.columns + `
 			FROM client_vehicles c CROSS JOIN vehicles v USING (vin) CROSS JOIN log_facts f ON f.vehicle = v.id
 			WHERE ` + q.inRange("c.customer") + ` AND ` + where
 	}
-	return `SELECT f.customer, f.id AS item FROM facts f WHERE ` + q.inRange("f.customer") + ` AND ` + where
+	return `SELECT f.customer, f.id AS item` + c.columns + ` FROM facts f WHERE ` + q.inRange("f.customer") + ` AND ` + where
 }
 
 // received selects the facts f that the function may currently use with all the given fields. The caller appends
 // further conditions. The view received_facts is equivalent, but would scan whole deliveries for every range.
-func (q *query) received(fields []string) string {
-	return `SELECT f.customer, f.fact AS item FROM deliverable_facts f
+func (q *query) received(fields []string, columns string) string {
+	return `SELECT f.customer, f.fact AS item` + columns + ` FROM deliverable_facts f
 		JOIN delivery_rows r INDEXED BY delivery_rows_for_segments ON r.owner = +f.customer AND r.fact = +f.fact
 		WHERE f.delivery = r.delivery AND r.released AND r.owner IS NOT NULL
 		AND +r.delivery IN (` + q.deliveries(fields) + `) AND f.usable_until > ` + q.bind(q.now)
@@ -119,7 +119,7 @@ func (q *query) contactDetail(column string) string {
 		visible += ` AND (EXISTS (SELECT 1 FROM function_customers WHERE customer = c.id ` + named + `)
 			OR EXISTS (SELECT 1 FROM customers m CROSS JOIN function_customers ON customer = m.id
 				WHERE m.merged_into = c.id ` + named + `)
-			OR EXISTS (` + q.received([]string{column}) + ` AND f.customer = c.id AND f.kind IN (
+			OR EXISTS (` + q.received([]string{column}, "") + ` AND f.customer = c.id AND f.kind IN (
 				SELECT kind FROM deliveries WHERE recipient = ` + q.bind(q.Function) + `)))`
 	}
 	return `CASE WHEN ` + visible + ` THEN c.` + column + ` ELSE '' END`

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -167,6 +168,11 @@ func IsText(text string, limit int) bool {
 	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= limit &&
 		!strings.ContainsFunc(text, unicode.IsControl)
 }
+
+var phonePattern = regexp.MustCompile(`^[+(]{0,2}(\d[ ()./-]{0,3}){4,20}$`)
+
+// IsPhone reports whether text looks like a telephone number.
+func IsPhone(text string) bool { return phonePattern.MatchString(text) }
 
 // ParseMileage reads a mileage such as "84,210", "84.210" or "52300 miles".
 func ParseMileage(typed, defaultUnit string) (value int64, unit string, ok bool) {

@@ -1,6 +1,7 @@
 package i18n
 
 import (
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -41,6 +42,14 @@ func Distance(value int64, unit string) Message {
 
 // And lists items as "a, b and c".
 func And(items ...Message) Message { return list("list.and", items) }
+
+// Join lists the details of an object, such as a model and a customer, and omits those that are empty.
+func Join(details ...Message) Message {
+	if details = slices.DeleteFunc(slices.Clone(details), Message.IsZero); len(details) == 0 {
+		return Message{}
+	}
+	return Value(details)
+}
 
 // Or lists items as "a, b or c".
 func Or(items ...Message) Message { return list("list.or", items) }

@@ -4,13 +4,13 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// ClosedCase is a case that awaits no further step. It stays in the list for as long as the member may read the
-// vehicle's history.
-type ClosedCase struct {
+// ListedCase is the last known state of a case.
+type ListedCase struct {
 	ID, VIN     string
 	Kind, State string // as in cases.Status
 	Order       string // order number given by the member that opened the case, if any
@@ -35,20 +35,48 @@ func noteCases(tx *store.Tx, vin string, all []cases.Status) error {
 }
 
 // ListClosedCases returns a page of closed cases, most recently opened first.
-func ListClosedCases(tx *store.Tx, by authz.Principal, after string) (store.Page[ClosedCase], error) {
+func ListClosedCases(tx *store.Tx, by authz.Principal, after string) (store.Page[ListedCase], error) {
+	return listKnownCases(tx, by, after, "k.id NOT IN (SELECT id FROM cases)")
+}
+
+// minReference is the number of digits that a search needs to find a case by the start of its ID.
+const minReference = 6
+
+// MatchingCases returns a page of the open and closed cases of some vehicles, and of those whose ID begins with a text.
+// If that text is part of any of their order numbers, the vehicles' other cases are omitted.
+func MatchingCases(tx *store.Tx, by authz.Principal, vins []string, text, after string) (store.Page[ListedCase], error) {
+	const ofVehicles = "k.vin IN (SELECT value FROM json_each(?))"
+	text = search.Normalise(text)
+	numbered := ofVehicles + " AND instr(" + search.CompactSQL("k.order_no") + ", ?)"
+	byNumber, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM known_cases k WHERE `+numbered+`)`,
+		store.JSON(&vins), text)
+	switch {
+	case err != nil:
+		return store.Page[ListedCase]{}, err
+	case byNumber:
+		return listKnownCases(tx, by, after, numbered, store.JSON(&vins), text)
+	case len(vins) > 0:
+		return listKnownCases(tx, by, after, ofVehicles, store.JSON(&vins))
+	case len(text) >= minReference:
+		return listKnownCases(tx, by, after, "k.id >= ? AND k.id < ?", text, text+"~")
+	}
+	return store.Page[ListedCase]{}, nil
+}
+
+func listKnownCases(tx *store.Tx, by authz.Principal, after, condition string, values ...any) (store.Page[ListedCase], error) {
 	scope, err := by.Scope(authz.ViewCases)
 	if err != nil {
-		return store.Page[ClosedCase]{}, err
+		return store.Page[ListedCase]{}, err
 	}
 	inScope, args := scope.SQL("k.vin")
-	scan := func(row store.Row) (c ClosedCase, err error) {
+	scan := func(row store.Row) (c ListedCase, err error) {
 		err = row.Scan(&c.ID, &c.VIN, &c.Kind, &c.State, &c.Order, &c.Opened, &c.Vehicle, &c.Plate, &c.Customer)
 		return c, err
 	}
 	return store.List(tx, scan, store.Query{
 		Select: "k.id, k.vin, k.kind, k.state, k.order_no, k.opened, " + VehicleColumns(by).Select(),
 		From:   "known_cases k" + JoinVehicle("k.vin"),
-		Where:  inScope + " AND k.id NOT IN (SELECT id FROM cases)", Args: args,
+		Where:  inScope + " AND " + condition, Args: append(args, values...),
 		Key: []string{"k.opened", "k.id"}, Descending: true, After: after,
 	})
 }

@@ -48,6 +48,17 @@ func words(text string) []string {
 // Normalise reduces text to the form in which it is indexed and compared.
 func Normalise(text string) string { return strings.Join(words(text), "") }
 
+// CompactSQL returns an SQL expression that normalises a document's number, which is ASCII with a few separators.
+func CompactSQL(expression string) string {
+	for _, separator := range " -/._#:" {
+		expression = "replace(" + expression + ", '" + string(separator) + "', '')"
+	}
+	return "lower(" + expression + ")"
+}
+
+// Same reports whether a text is a whole number, plate or VIN, however it was typed.
+func Same(typed, value string) bool { return value != "" && Normalise(typed) == Normalise(value) }
+
 // NameKey is equal for names that differ only in case, accents, punctuation and the order of their words.
 func NameKey(name string) string { return strings.Join(slices.Sorted(slices.Values(words(name))), " ") }
 

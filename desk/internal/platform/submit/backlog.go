@@ -47,6 +47,33 @@ func (s *Service) Backlog(ctx context.Context, by authz.Principal, after Backlog
 	return b, err
 }
 
+// Outbox summarises the Backlog: Refused if anything was refused or has failed, otherwise Pending if anything is still
+// to be sent, and otherwise Accepted.
+func (s *Service) Outbox(ctx context.Context, by authz.Principal) (State, error) {
+	scope, err := by.Scope(authz.ViewVisits)
+	if err != nil {
+		return "", err
+	}
+	queue, err := s.cfg.Jobs.Stats(ctx)
+	if err != nil || queue.Failed > 0 {
+		return Refused, err
+	}
+	inScope, args := scope.SQL("r.vehicle")
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (State, error) {
+		for _, state := range []State{Refused, Pending} {
+			found, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM records r WHERE `+inScope+` AND `+inState+`)`,
+				append(args, state)...)
+			if found || err != nil {
+				return state, err
+			}
+		}
+		if uploads, err := attachments.QueuedUploads(tx); uploads > 0 || err != nil {
+			return Pending, err
+		}
+		return Accepted, nil
+	})
+}
+
 // DiscardForm discards a single-step form after checking that the user is responsible for it (see drafts.InCareOf).
 // An administrator may also discard any colleague's refused form.
 func (s *Service) DiscardForm(ctx context.Context, by authz.Principal, formID string) error {

@@ -40,6 +40,12 @@ func MonthPoint(month time.Time, values ...ChartValue) ChartPoint {
 	return ChartPoint{Label: i18n.Value(locale.Month(month)), Tick: i18n.Value(monthName(month)), Values: values}
 }
 
+// DayPoint returns the point of a day.
+func DayPoint(day time.Time, values ...ChartValue) ChartPoint {
+	tick := i18n.M("chart.day", "day", day.Day(), "month", monthName(day))
+	return ChartPoint{Label: i18n.Value(locale.Date(day)), Tick: tick, Values: values}
+}
+
 // monthName formats as the abbreviated month alone.
 type monthName time.Time
 

@@ -61,8 +61,9 @@ func (r *Request) Render(status int, page Page, data any) error {
 		Language: r.Printer.Language, Languages: i18n.Languages,
 		Session: r.Session, Remaining: r.Remaining(),
 	}
-	view.Menu, view.BottomBar = r.menu(page.Section)
-	view.Tabs = r.sectionTabs(page.Section)
+	section, tabs := r.sectionTabs()
+	view.Menu, view.BottomBar = r.menu(cmp.Or(section, page.Section))
+	view.Tabs = tabs
 	if r.server.Frame != nil {
 		view.Frame = r.server.Frame(r)
 		view.HostName = cmp.Or(view.Frame.Brand.Name, view.HostName)

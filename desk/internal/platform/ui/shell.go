@@ -99,17 +99,21 @@ func (r *Request) menu(current string) (groups []menuSection, bottomBar []Link) 
 	return groups, bottomBar
 }
 
-// sectionTabs returns the tabs of a section if the requested page is one of them. Any feature can add a tab to any
-// section.
-func (r *Request) sectionTabs(section string) Tabs {
-	tabs := Tabs{Label: i18n.M("layout.tabs")}
-	for _, item := range r.permitted(r.server.Tabs) {
+// sectionTabs returns the section and its tabs if the requested page is a tab. Any feature can add a tab to any section.
+func (r *Request) sectionTabs() (section string, tabs Tabs) {
+	items := r.permitted(r.server.Tabs)
+	current := slices.IndexFunc(items, func(item MenuItem) bool { return item.URL == r.URL.Path })
+	if current < 0 {
+		return "", Tabs{}
+	}
+	section, tabs.Label = items[current].Section, i18n.M("layout.tabs")
+	for i, item := range items {
 		if item.Section == section {
-			tabs.Links = append(tabs.Links, Link{Label: item.Label, URL: item.URL, Current: item.URL == r.URL.Path})
+			tabs.Links = append(tabs.Links, Link{Label: item.Label, URL: item.URL, Current: i == current})
 		}
 	}
-	if len(tabs.Links) < 2 || !slices.ContainsFunc(tabs.Links, func(tab Link) bool { return tab.Current }) {
-		return Tabs{}
+	if len(tabs.Links) == 1 {
+		return section, Tabs{}
 	}
-	return tabs
+	return section, tabs
 }

@@ -2,7 +2,6 @@ package customers
 
 import (
 	"net/mail"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -17,8 +16,6 @@ const (
 	maxName  = 120
 	maxPlate = 16
 )
-
-var phonePattern = regexp.MustCompile(`^[+(]{0,2}(\d[ ()./-]{0,3}){4,20}$`)
 
 // Contact holds a customer's personal data.
 type Contact struct {
@@ -48,7 +45,7 @@ func (c Contact) validate() form.Errors {
 	if search.Normalise(c.Name) == "" || utf8.RuneCountInString(c.Name) > maxName {
 		errs["customer"] = i18n.M("customer.invalid_name", "limit", maxName)
 	}
-	if c.Phone != "" && !phonePattern.MatchString(c.Phone) {
+	if c.Phone != "" && !form.IsPhone(c.Phone) {
 		errs["phone"] = i18n.M("customer.invalid_phone")
 	}
 	if c.Email != "" {

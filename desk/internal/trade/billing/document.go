@@ -83,7 +83,7 @@ func (d Document) Path() string { return fmt.Sprintf("/invoices/%d", d.ID) }
 
 // Overdue reports whether the due date has passed without full payment.
 func (d Document) Overdue(now time.Time) bool {
-	return d.Outstanding > 0 && d.Due < d.Seller.localTime(now).Format(time.DateOnly)
+	return d.Outstanding > 0 && d.Due < d.Seller.today(now)
 }
 
 const (
@@ -148,12 +148,33 @@ func (s *Service) Document(ctx context.Context, by authz.Principal, id int64) (D
 	return d, nil
 }
 
-// Documents returns a page of all documents, newest first.
-func (s *Service) Documents(ctx context.Context, by authz.Principal, after string) (store.Page[Document], error) {
-	if err := by.Require(authz.ManageBilling); err != nil {
+// Selection limits a list of documents.
+type Selection string
+
+// The selections. The empty value selects all documents.
+const (
+	UnpaidInvoices  Selection = "unpaid"
+	OverdueInvoices Selection = "overdue"
+)
+
+const isOverdue = "outstanding > 0 AND content ->> 'due' < ?"
+
+// Documents returns a page of documents, newest first.
+func (s *Service) Documents(
+	ctx context.Context, by authz.Principal, selection Selection, after string,
+) (store.Page[Document], error) {
+	seller, err := s.Seller(ctx, by)
+	if err = cmp.Or(by.Require(authz.ManageBilling), err); err != nil {
 		return store.Page[Document]{}, err
 	}
-	return s.list(ctx, store.Query{Where: "true", Descending: true, After: after})
+	query := store.Query{Where: "true", Descending: true, After: after}
+	switch selection {
+	case UnpaidInvoices:
+		query.Where = "id IN (SELECT id FROM invoices WHERE outstanding > 0)"
+	case OverdueInvoices:
+		query.Where, query.Args = "id IN (SELECT id FROM invoices WHERE "+isOverdue+")", []any{seller.today(s.DB.Now())}
+	}
+	return s.list(ctx, query)
 }
 
 // Unpaid returns a page of a customer's unpaid invoices, oldest first.

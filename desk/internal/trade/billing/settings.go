@@ -57,6 +57,8 @@ func (s Seller) localTime(t time.Time) time.Time {
 	return t.UTC()
 }
 
+func (s Seller) today(now time.Time) string { return s.localTime(now).Format(time.DateOnly) }
+
 // Terms holds a customer's billing details. Revision is 0 until the details are first saved.
 type Terms struct {
 	Revision int64 `json:"revision"`

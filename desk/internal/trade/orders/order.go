@@ -233,6 +233,21 @@ func (s *Service) List(ctx context.Context, by authz.Principal, f Filter) (store
 	})
 }
 
+// Awaiting returns the oldest orders that the user can approve or ship. Next is set if there may be more.
+func (s *Service) Awaiting(ctx context.Context, by authz.Principal) (store.Page[*Order], error) {
+	states := []State{AwaitingApproval, WarrantyReview, Confirmed, PartlyShipped}
+	page, err := parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) (store.Page[*Order], error) {
+		return store.List(tx, scanOrder, store.Query{
+			Select: orderColumns, From: "part_orders", Where: scope(by) + " AND state IN (SELECT value FROM json_each(?))",
+			Args: []any{store.JSON(&states)}, Key: []string{"+id"},
+		})
+	})
+	page.Items = slices.DeleteFunc(page.Items, func(o *Order) bool {
+		return o.Allows(by, Approve) != nil && o.Allows(by, Ship) != nil
+	})
+	return page, err
+}
+
 // Values lists the States, for the description of the API.
 func (State) Values() (names []string) {
 	for _, state := range States {

@@ -1,52 +1,138 @@
 package visits
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
-// Row is a repair order in the workshop's list. Plate and Customer are empty if the user may not see them.
+// Row is a repair order in a list. Plate and Customer are empty if the user may not see them.
 type Row struct {
 	Progress
 	ID, Order, Vehicle, VehicleName, Plate, Customer string
+	State                                            State
+	Work                                             string // the first line of work, or else the notes
 	Flagged                                          bool
+	Declined                                         bool // the customer declined the estimate
 }
 
-// InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
-// An order stays listed however old it is.
-func (s *Service) InWorkshop(
-	ctx context.Context, by authz.Principal, sort store.Sort, after string,
-) (store.Page[Row], error) {
-	scope, err := by.Scope(authz.ViewVisits)
+// Path returns the URL path of the order's page.
+func (r Row) Path() string { return "/visit/" + r.ID }
+
+// Title returns the vehicle's make and model, or its VIN if they are unknown.
+func (r Row) Title() string { return cmp.Or(r.VehicleName, r.Vehicle) }
+
+// Current reports whether the order is booked, open or ready for collection.
+func (r Row) Current() bool { return r.State == Open || r.Stage == Booked || r.Stage == Ready }
+
+const (
+	// isCurrent is the condition of the index visits_open.
+	isCurrent  = `(state = 'open' OR stage IN ('booked', 'ready'))`
+	notRefused = `NOT EXISTS (SELECT 1 FROM records WHERE records.id = reading_id AND records.state = 'refused')`
+	// rowJoins selects the vehicle's present customer for an order that can still change, and otherwise the customer
+	// for whom the work was done.
+	rowJoins = ` LEFT JOIN vehicles v ON v.vin = o.vehicle LEFT JOIN registrations r ON r.vehicle = v.id
+		LEFT JOIN customers c ON c.id = CASE WHEN state = 'closed' THEN o.customer WHEN v.has_customer THEN r.customer END`
+	vehicleName = "coalesce(nullif(v.name, ''), o.vehicle_name)"
+)
+
+// rowQuery returns a query for the orders in a user's scope, newest first, and the expressions by which it can be sorted.
+func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Query, map[string]string, error) {
+	scope, err := by.Scope(authz.EnterVisits)
 	if err != nil {
-		return store.Page[Row]{}, err
+		return store.Query{}, nil, err
 	}
-	inScope, args := scope.SQL("o.vehicle")
-	name, plate, customer := "coalesce(nullif(v.name, ''), o.vehicle_name)", "''", "''"
+	inScope, scopeArgs := scope.SQL("o.vehicle")
+	plate, customer := "''", "''"
 	if by.Can(authz.ViewCustomers) {
 		plate, customer = "coalesce(r.plate, '')", "coalesce(c.name, '')"
 	}
 	query := store.Query{
-		Select: "o.id, stage, expected, flagged, coalesce(input ->> 'order', ''), o.vehicle, " +
-			name + ", " + plate + ", " + customer,
-		From: `visits o INDEXED BY visits_open LEFT JOIN vehicles v ON v.vin = o.vehicle
-			LEFT JOIN registrations r ON r.vehicle = v.id LEFT JOIN customers c ON c.id = r.customer AND v.has_customer`,
-		Where: inScope + ` AND (state = 'open' OR stage IN ('booked', 'ready'))
-			AND NOT EXISTS (SELECT 1 FROM records WHERE records.id = reading_id AND records.state = 'refused')`,
-		Args: args, Key: []string{"o.id"}, Descending: true, After: after,
-	}.Sorted(sort, map[string]string{
-		"vehicle": name + " || o.vehicle", "plate": plate, "customer": "lower(" + customer + ")",
+		Select: `o.id, state, stage, expected, flagged, coalesce(input ->> 'order', ''), o.vehicle, decision,
+			coalesce(input ->> '$.lines[0].work', input ->> 'notes', ''), ` + vehicleName + ", " + plate + ", " + customer,
+		From: from + rowJoins, Where: inScope + " AND " + condition + " AND " + notRefused, Args: append(scopeArgs, args...),
+		Key: []string{"o.id"}, Descending: true,
+	}
+	return query, map[string]string{
+		"vehicle": vehicleName + " || o.vehicle", "plate": plate, "customer": "lower(" + customer + ")",
 		"state": "instr('booked diagnosing awaiting_approval awaiting_parts in_progress ready collected', stage)",
 		"due":   "coalesce(nullif(expected, ''), 'never')",
-	})
-	scanRow := func(row store.Row) (r Row, err error) {
-		err = row.Scan(&r.ID, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, &r.VehicleName, &r.Plate, &r.Customer)
-		return r, err
-	}
+	}, nil
+}
+
+func scanRow(row store.Row) (r Row, err error) {
+	var decision Decision
+	err = row.Scan(&r.ID, &r.State, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, store.JSON(&decision),
+		&r.Work, &r.VehicleName, &r.Plate, &r.Customer)
+	r.Declined = decision.Revision > 0 && !decision.Approved
+	return r, err
+}
+
+func (s *Service) rows(ctx context.Context, query store.Query) (store.Page[Row], error) {
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Row], error) { return store.List(tx, scanRow, query) })
+}
+
+// ListFilter selects and orders the current orders.
+type ListFilter struct {
+	Stages []Stage // all if empty
+	Sort   store.Sort
+	After  string
+	Limit  int // defaults to store.PageSize
+}
+
+// InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
+// An order stays listed however old it is.
+func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, f ListFilter) (store.Page[Row], error) {
+	query, sortable, err := rowQuery(by, "visits o INDEXED BY visits_open",
+		isCurrent+" AND (? OR stage IN (SELECT value FROM json_each(?)))", len(f.Stages) == 0, store.JSON(&f.Stages))
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	query.After, query.Limit = f.After, f.Limit
+	return s.rows(ctx, query.Sorted(f.Sort, sortable))
+}
+
+// CountByStage counts the orders that InWorkshop lists.
+func (s *Service) CountByStage(ctx context.Context, by authz.Principal) (counts map[Stage]int, err error) {
+	scope, err := by.Scope(authz.EnterVisits)
+	if err != nil {
+		return nil, err
+	}
+	inScope, args := scope.SQL("vehicle")
+	err = s.DB.View(ctx, func(tx *store.Tx) error {
+		return tx.Get(`SELECT json_group_object(stage, orders) FROM (SELECT stage, count(*) AS orders
+			FROM visits INDEXED BY visits_open WHERE `+inScope+` AND `+isCurrent+` AND `+notRefused+` GROUP BY stage)`,
+			args...).Scan(store.JSON(&counts))
+	})
+	return counts, err
+}
+
+// Finished returns a page of the orders that have left the workshop or were cancelled, newest first.
+func (s *Service) Finished(ctx context.Context, by authz.Principal, after string) (store.Page[Row], error) {
+	query, _, err := rowQuery(by, "visits o", "state = 'closed' AND stage <> 'ready'")
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	query.After = after
+	return s.rows(ctx, query)
+}
+
+// Matching returns a page of the orders of some vehicles that are current or whose number contains a text. An empty
+// text selects only the current ones.
+func (s *Service) Matching(ctx context.Context, by authz.Principal, vins []string, number, after string) (store.Page[Row], error) {
+	query, _, err := rowQuery(by, "visits o INDEXED BY visits_by_vehicle",
+		`o.vehicle IN (SELECT value FROM json_each(?)) AND stage <> ''
+			AND (`+isCurrent+` OR ? AND instr(`+search.CompactSQL("input ->> 'order'")+`, ?))`,
+		store.JSON(&vins), search.Normalise(number) != "", search.Normalise(number))
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	query.After = after
+	return s.rows(ctx, query)
 }
 
 // Drafts returns a page of the draft visits for which the user is responsible (see drafts.InCareOf), newest first.

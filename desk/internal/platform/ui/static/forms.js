@@ -78,3 +78,10 @@ const initialURL = location.href;
 document.getElementById('language').addEventListener('submit', (event) => {
   if (location.href !== initialURL) event.target.elements.back.value = location.pathname + location.search;
 });
+
+// A link such as /billing#seller unfolds the form of that name.
+for (const folded of document.querySelectorAll('details[data-form]')) {
+  if (location.hash !== '#' + folded.dataset.form) continue;
+  folded.open = true;
+  folded.querySelector('summary').focus();
+}

@@ -1,0 +1,68 @@
+package trade
+
+import (
+	"net/url"
+	"slices"
+)
+
+// trendChart compares invoices and payments by month. It is nil if there were none.
+func trendChart(seller billing.Seller, months []billing.Month) *ui.Chart {
+	if !slices.ContainsFunc(months, func(m billing.Month) bool { return m.Invoiced != 0 || m.Paid != 0 }) {
+		return nil
+	}
+	value := func(hundredths int64) ui.ChartValue {
+		return ui.ChartValue{Value: float64(hundredths) / 100, Text: i18n.Value(seller.Amount(hundredths))}
+	}
+	chart := &ui.Chart{
+		Title: i18n.M("billing.trend", "currency", seller.Currency), Axis: i18n.M("billing.trend.month"),
+		Series: []i18n.Message{i18n.M("billing.trend.invoiced"), i18n.M("billing.trend.paid")},
+	}
+	for _, m := range months {
+		chart.Points = append(chart.Points, ui.MonthPoint(m.Start, value(m.Invoiced), value(m.Paid)))
+	}
+	return chart
+}
+
+func (p billingPages) finder(permission authz.Permission) ui.Finder {
+	find := func(r *ui.Request, query, after string) (store.Page[ui.Hit], error) {
+		found, err := p.Billing.Search(r.Context(), r.Principal, query, after)
+		return ui.Hits(found, func(d billing.Document) ui.Hit {
+			return ui.Hit{
+				Text: d.Title(), Detail: i18n.Join(i18n.Raw(d.Buyer.Name), i18n.Value(d.Total())), Status: p.statusCell(d),
+				URL: d.Path(), Exact: search.Same(query, d.Number),
+			}
+		}), err
+	}
+	return ui.Finder{Position: 40, Name: "invoices", Title: i18n.M("billing.invoices"), Permission: permission, Find: find}
+}
+
+// todos has one item for all overdue invoices, because they are chased together.
+func (p billingPages) todos(r *ui.Request) (todos ui.Todos, err error) {
+	if !r.Principal.Can(authz.ManageBilling) {
+		return todos, nil
+	}
+	debts, err := p.Billing.Debts(r.Context(), r.Principal)
+	if err != nil || debts.OverdueInvoices == 0 {
+		return todos, err
+	}
+	seller, err := p.Billing.Seller(r.Context(), r.Principal)
+	todos.Items = []ui.Todo{{
+		Text: i18n.M("billing.todo", "count", debts.OverdueInvoices), Detail: i18n.Value(seller.Amount(debts.Overdue)),
+		URL: documentsPath(billing.OverdueInvoices), Action: i18n.M("todo.review"),
+	}}
+	return todos, err
+}
+
+func documentsPath(selection billing.Selection) string {
+	return "/billing?" + url.Values{"show": {string(selection)}}.Encode() + "#documents"
+}
+
+func (p billingPages) setup(r *ui.Request) ([]ui.SetupStep, error) {
+	if !r.HostIs(sellers...) {
+		return nil, nil
+	}
+	seller, err := p.Billing.Seller(r.Context(), r.Principal)
+	return []ui.SetupStep{{
+		Text: i18n.M("billing.setup"), Detail: i18n.M("billing.setup.help"), URL: "/billing#seller", Done: seller.Revision > 0,
+	}}, err
+}
