@@ -39,6 +39,13 @@ type caseGroup struct {
 // caseHeading returns the ID of the heading under which a case is listed.
 type caseHeading func(casework.Item) string
 
+func byUrgency(item casework.Item) string {
+	if item.Overdue() {
+		return "agenda.overdue"
+	}
+	return "agenda.mine"
+}
+
 func byKind(item casework.Item) string { return "agenda.kind." + item.Kind }
 
 // loadAgenda returns the user's open cases. It uses the heading function to group the cases that await the user.

@@ -2,6 +2,8 @@ package customerdata
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/customerdata/segments"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
@@ -32,7 +34,7 @@ func (p campaignPage) Render(r *ui.Request, errs form.Errors) error {
 		Labels                       []i18n.Message // of the conditions
 		Measured, Contacted, Control i18n.Message
 		Outcomes                     ui.Table
-		Trend *ui.Chart
+		Trend                        *ui.Chart
 		Delete                       form.View
 	}{Campaign: c, Labels: conditionLabels(c.Filter), Measured: periodLabel(c)}
 	deletion := deletionSpec(i18n.M("segments.campaign.delete"), i18n.M("segments.campaign.delete.confirm"))

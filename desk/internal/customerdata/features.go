@@ -156,12 +156,12 @@ func Identity(a *Area) platform.Feature {
 			}},
 			Todos: []ui.TodoSource{p.reviewTodos},
 			Routes: []ui.Route{
-			ui.Handle("GET /matches", identity.MergeCustomers, p.listReviews),
-			ui.Handle("GET /matches/{customer}", identity.MergeCustomers, ui.Show(mergesPage{p})),
-			ui.Handle("POST /matches/{customer}", identity.MergeCustomers, ui.Post(mergesPage{p})),
-			ui.Handle("GET /matches/{customer}/{other}", identity.MergeCustomers, ui.Show(comparisonPage{p})),
-			ui.Handle("POST /matches/{customer}/{other}", identity.MergeCustomers, ui.Post(comparisonPage{p})),
-		},
+				ui.Handle("GET /matches", identity.MergeCustomers, p.listReviews),
+				ui.Handle("GET /matches/{customer}", identity.MergeCustomers, ui.Show(mergesPage{p})),
+				ui.Handle("POST /matches/{customer}", identity.MergeCustomers, ui.Post(mergesPage{p})),
+				ui.Handle("GET /matches/{customer}/{other}", identity.MergeCustomers, ui.Show(comparisonPage{p})),
+				ui.Handle("POST /matches/{customer}/{other}", identity.MergeCustomers, ui.Post(comparisonPage{p})),
+			},
 		},
 		Data: privacy.Data{
 			Personal: []string{"customer_identifiers"},

@@ -1,6 +1,12 @@
 package customerdata
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/customerdata/handovers"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+)
 
 // flowMatrix shows which function sends data to which. It has no empty rows or columns.
 type flowMatrix struct {

@@ -32,7 +32,7 @@ func (p pages) listFlows(r *ui.Request) error {
 	}
 	view := struct {
 		Matrix flowMatrix
-		List ui.Table
+		List   ui.Table
 	}{newFlowMatrix(flows), list}
 	return r.Render(http.StatusOK, r.Page("flows", "flows", i18n.M("flows.title")), view)
 }

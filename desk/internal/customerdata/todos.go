@@ -1,6 +1,14 @@
 package customerdata
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/customerdata/handovers"
+	"github.com/milepost-log/milepost/desk/internal/customerdata/identity"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+)
 
 // noticeTodos lists the deletions that a recipient has not confirmed yet.
 func (p pages) noticeTodos(r *ui.Request) (ui.Todos, error) {

@@ -93,6 +93,7 @@ func TestDemo_Long(t *testing.T) {
 		{"business is large and varied", testBusiness},
 		{"most vehicles get Yes", testVerdicts},
 		{"customer data flows into campaigns", testCustomerData},
+		{"every page works for every role", testEveryPage},
 		{"a refused claim can be appealed and paid", testAppeal},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/webauthn"
 	"github.com/chromedp/chromedp"
 
@@ -78,6 +78,9 @@ func NewBrowser(t testing.TB) *Browser {
 	t.Cleanup(closeWindow)
 	// chromedp ties the window's lifetime to the context of its first action, so use the long-lived context here.
 	Must(t, chromedp.Do(ctx))
+	_, err := chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument,
+		page.AddScriptToEvaluateOnNewDocumentParams{Source: collectProblems})
+	Must(t, err)
 	return &Browser{t: t, ctx: ctx}
 }
 
@@ -272,51 +275,3 @@ func (b *Browser) AddAuthenticator() webauthn.AuthenticatorID {
 
 // Context returns the window's context, for direct DevTools calls.
 func (b *Browser) Context() context.Context { return b.ctx }
-
-// Inspect checks that the page fits both phone and desktop widths and has no axe-core findings. To save time, each
-// call runs axe-core on only one of the four combinations of width and colour scheme, in rotation. If
-// MILEPOST_TEST_SCREENS names a directory, Inspect checks all four and saves a screenshot of each there.
-func (b *Browser) Inspect(name string) {
-	b.t.Helper()
-	dir := os.Getenv("MILEPOST_TEST_SCREENS")
-	b.inspections++
-	for i, width := range []int64{390, 1280} {
-		b.Do(chromedp.EmulateViewport(width, 800))
-		b.Wait(fmt.Sprintf("innerWidth === %d && document.documentElement.scrollWidth <= innerWidth", width))
-		for j, scheme := range []string{"light", "dark"} {
-			if dir == "" && 2*i+j != b.inspections%4 {
-				continue
-			}
-			_, err := chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-				Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}},
-			})
-			b.check(err)
-			label := fmt.Sprintf("%s-%d-%s", name, width, scheme)
-			b.checkAccessibility(label)
-			if dir != "" {
-				png, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
-				b.check(err)
-				Must(b.t, os.WriteFile(filepath.Join(dir, label+".png"), png, 0o644))
-			}
-		}
-	}
-}
-
-const runAxe = `axe.run({preload: false, resultTypes: ["violations"]}).then((result) =>
-	result.violations.map((v) => v.id + ": " + v.nodes.map((node) => node.html).join(" ")).join("\n"))`
-
-func (b *Browser) checkAccessibility(label string) {
-	b.t.Helper()
-	script := browsertest.Axe()
-	if script == "" {
-		return
-	}
-	if b.Eval("typeof axe") != "undefined" {
-		script = ""
-	}
-	findings, err := b.evaluate(script + ";\n" + runAxe)
-	b.check(err)
-	if findings != "" {
-		b.t.Errorf("axe-core on %s:\n%s", label, findings)
-	}
-}

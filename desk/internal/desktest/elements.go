@@ -198,6 +198,14 @@ func (p *Page) URLs(pattern string) (found []string) {
 	return found
 }
 
+// Links returns the target of every link.
+func (p *Page) Links() (targets []string) {
+	for _, link := range p.elements("a") {
+		targets = append(targets, attributes(link).Get("href"))
+	}
+	return targets
+}
+
 // URL returns the first result of URLs, and stops the test if there is none.
 func (p *Page) URL(pattern string) string {
 	p.t.Helper()

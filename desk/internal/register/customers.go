@@ -3,6 +3,7 @@ package register
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"

@@ -20,10 +20,10 @@ type accountsView struct {
 	Facts               []form.Fact
 	Accounts, Documents ui.Table
 	Forms               []form.View
-	Seller billing.Seller
-	Debts billing.Debts
-	Trend *ui.Chart
-	Filters form.View
+	Seller              billing.Seller
+	Debts               billing.Debts
+	Trend               *ui.Chart
+	Filters             form.View
 }
 
 func accountPath(customer int64) string { return fmt.Sprintf("/billing/%d", customer) }
@@ -120,7 +120,7 @@ type statementView struct {
 	billing.Account
 	Retained        billing.Retained
 	Unpaid, Entries ui.Table
-	Trend *ui.Chart
+	Trend           *ui.Chart
 	Forms           []form.View
 }
 
@@ -139,7 +139,7 @@ func (p statementPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	view := statementView{
-		Trend: trendChart(statement.Seller, months),
+		Trend:   trendChart(statement.Seller, months),
 		Account: statement.Account, Unpaid: p.documentTable(r, unpaid), Entries: entryTable(r, statement),
 	}
 	if statement.Erased {

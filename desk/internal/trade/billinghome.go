@@ -3,6 +3,13 @@ package trade
 import (
 	"net/url"
 	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 )
 
 // trendChart compares invoices and payments by month. It is nil if there were none.

@@ -45,10 +45,10 @@ func Billing(a *Area) platform.Feature {
 				{Position: 10, Section: "billing", Label: i18n.M("billing.invoices"), URL: "/billing", Permission: authz.ManageBilling},
 				{Position: 20, Section: "billing", Label: i18n.M("receipts.all"), URL: "/receipts", Permission: authz.ViewAudit, Kinds: sellers},
 			},
-			Routes: p.staffRoutes(),
+			Routes:  p.staffRoutes(),
 			Finders: []ui.Finder{p.finder(authz.ManageBilling)},
-			Todos: []ui.TodoSource{p.todos},
-			Setup: []ui.SetupSource{p.setup},
+			Todos:   []ui.TodoSource{p.todos},
+			Setup:   []ui.SetupSource{p.setup},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
@@ -57,7 +57,7 @@ func Billing(a *Area) platform.Feature {
 			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
 				ui.Handle("GET /billing", authz.ViewInvoices, ui.Show(statementPage{p}))),
-Finders: []ui.Finder{p.finder(authz.ViewInvoices)},
+			Finders: []ui.Finder{p.finder(authz.ViewInvoices)},
 		},
 		Tasks: []jobs.Task{{Name: "retention", Every: time.Minute, Run: func(ctx context.Context) error {
 			return a.DB.Update(ctx, billing.AnonymiseExpired)

@@ -59,7 +59,7 @@ func (p shopPages) settings(r *ui.Request, v *view) error {
 	delivery := section{Title: label("method"), Table: newTable("method", "fee", "days")}
 	for _, t := range settings.Tariffs {
 		fee := scalar.Amount{Hundredths: t.Fee, Currency: settings.Currency}
-		addRow(&delivery.Table, ui.Cell{Text: t.Method.Label()}, ui.NumberCell(fee), ui.NumberCell(t.Days))
+		addRow(&delivery.Table, ui.Cell{Text: t.Method.Label()}, ui.MoneyCell(fee), ui.NumberCell(t.Days))
 	}
 	if r.Principal.Can(parts.PriceParts) {
 		delivery.Forms = []*form.View{foldedForm("tariff",
@@ -90,7 +90,7 @@ func limits(by authz.Principal, settings orders.Settings) section {
 	for _, role := range authz.CompanyRoles {
 		cell := ui.Cell{Text: label("no_limit")}
 		if limit, ok := settings.Limits[role]; ok {
-			cell = ui.NumberCell(scalar.Amount{Hundredths: limit, Currency: settings.Currency})
+			cell = ui.MoneyCell(scalar.Amount{Hundredths: limit, Currency: settings.Currency})
 		}
 		addRow(&s.Table, ui.Cell{Text: role.Label()}, cell)
 		roles = append(roles, form.Option{Value: string(role), Label: role.Label()})

@@ -56,27 +56,27 @@ func (p shopPages) staffRoutes() []ui.Route {
 }
 
 func shopTabs() []ui.MenuItem {
-tabs := []ui.MenuItem{
-	{Label: label("catalogue"), URL: "/parts", Permission: parts.ViewParts},
-	{Label: label("cart"), URL: cartPath, Permission: parts.OrderParts},
-	{Label: label("orders"), URL: "/parts/orders", Permission: parts.ViewParts},
-	{Label: label("proposals"), URL: "/parts/proposals", Permission: parts.ViewParts},
-	{Label: label("requests"), URL: "/parts/requests", Permission: parts.ViewParts},
-	{Label: label("stock"), URL: "/parts/stock", Permission: parts.SupplyParts},
-	{Label: label("pricing"), URL: "/parts/pricing", Permission: parts.PriceParts},
-	{Label: label("settings"), URL: settingsPath, Permission: parts.ViewParts},
-}
-for i := range tabs {
-tabs[i].Section = "parts"
-}
-return tabs
+	tabs := []ui.MenuItem{
+		{Label: label("catalogue"), URL: "/parts", Permission: parts.ViewParts},
+		{Label: label("cart"), URL: cartPath, Permission: parts.OrderParts},
+		{Label: label("orders"), URL: "/parts/orders", Permission: parts.ViewParts},
+		{Label: label("proposals"), URL: "/parts/proposals", Permission: parts.ViewParts},
+		{Label: label("requests"), URL: "/parts/requests", Permission: parts.ViewParts},
+		{Label: label("stock"), URL: "/parts/stock", Permission: parts.SupplyParts},
+		{Label: label("pricing"), URL: "/parts/pricing", Permission: parts.PriceParts},
+		{Label: label("settings"), URL: settingsPath, Permission: parts.ViewParts},
+	}
+	for i := range tabs {
+		tabs[i].Section = "parts"
+	}
+	return tabs
 }
 
 // view is the data of shop.html.
 type view struct {
 	Title    i18n.Message
 	Subtitle i18n.Message
-	Status ui.Cell
+	Status   ui.Cell
 	Notices  []form.Fact
 	Tiles    []ui.Cell
 	Filter   *form.View

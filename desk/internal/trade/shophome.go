@@ -3,7 +3,13 @@ package trade
 import (
 	"errors"
 	"regexp"
-	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/trade/orders"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 )
 
 // orderTodos lists the parts orders that the user can approve or ship.

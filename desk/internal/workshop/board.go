@@ -29,6 +29,13 @@ var lanes = []lane{
 
 func (l lane) label() i18n.Message { return i18n.M("board.lane." + l.name) }
 
+func (l lane) path() string { return "/orders?stage=" + l.name }
+
+// laterBookings is the number of cards up to which bookings for later days fill the first lane.
+const laterBookings = 3
+
+func (a *Area) today(r *ui.Request) string { return a.Now().In(r.Printer.Zone).Format(time.DateOnly) }
+
 // WorkshopBoard returns the current orders by stage, with the earliest date first. It is empty unless the user works on
 // repair orders.
 func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) {
@@ -49,12 +56,16 @@ func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 		for _, stage := range l.stages {
 			column.Total += counts[stage]
 		}
-		for _, order := range orders.Items {
+		for i, order := range orders.Items {
+			if i >= laterBookings && order.Stage == visits.Booked && order.Expected > a.today(r) {
+				column.MoreURL = l.path()
+				break
+			}
 			card := ui.BoardCard{
 				Plate: order.Plate, Title: i18n.Raw(order.Title()), Subtitle: i18n.Raw(order.Customer),
 				Text: i18n.Raw(cmp.Or(order.Work, order.Order)), Status: a.urgency(r, order), URL: order.Path(),
 			}
-			column.Add(card, "/orders?stage="+l.name)
+			column.Add(card, l.path())
 		}
 		board = append(board, column)
 	}
@@ -63,7 +74,7 @@ func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 
 // urgency returns the most important fact about a current order.
 func (a *Area) urgency(r *ui.Request, order visits.Row) ui.Cell {
-	today := a.Now().In(r.Printer.Zone).Format(time.DateOnly)
+	today := a.today(r)
 	day, err := time.Parse(time.DateOnly, order.Expected)
 	dated, expected := err == nil, locale.DayAndMonth(day)
 	switch {

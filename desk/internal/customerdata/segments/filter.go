@@ -26,7 +26,7 @@ type clause struct {
 	kind       string
 	fields     []string // the fields that a hand-over must permit
 	conditions []Condition
-	columns string // SQL to select after the customer and the item, with a leading comma; optional
+	columns    string // SQL to select after the customer and the item, with a leading comma; optional
 }
 
 // clauses groups either the including or the excluding conditions by kind.

@@ -1,7 +1,6 @@
 package i18n
 
 import (
-	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
@@ -44,11 +43,15 @@ func Distance(value int64, unit string) Message {
 func And(items ...Message) Message { return list("list.and", items) }
 
 // Join lists the details of an object, such as a model and a customer, and omits those that are empty.
-func Join(details ...Message) Message {
-	if details = slices.DeleteFunc(slices.Clone(details), Message.IsZero); len(details) == 0 {
-		return Message{}
+func Join(details ...Message) (joined Message) {
+	for _, detail := range details {
+		if joined.IsZero() {
+			joined = detail
+		} else if !detail.IsZero() {
+			joined = M("list.details", "first", joined, "last", detail)
+		}
 	}
-	return Value(details)
+	return joined
 }
 
 // Or lists items as "a, b or c".

@@ -2,7 +2,12 @@ package billing
 
 import (
 	"context"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
 // trendMonths is the length of a trend, including the current month.
