@@ -233,3 +233,8 @@ func startDemo(t *testing.T) (w *world, address string) {
 	}
 	return w, address
 }
+
+func TestMain(m *testing.M) {
+	defer desktest.StopChromium()
+	m.Run()
+}
