@@ -38,11 +38,14 @@ func TestCard(t *testing.T) {
 	_, err := log.As("insurer.example/mutual").Proof(t.Context(), record.VehicleSubject(vin)) // as an auditor
 	desktest.Must(t, err)
 
-	page := clerk.WaitFor(card, msg("readers.read", "member", "Mutual Insurance (example)")).
+	clerk.WaitFor(card+"/access", msg("readers.read", "member", "Mutual Insurance (example)"))
+	clerk.Get(card+"/history").
 		Shows(msg("locale:defect.minor", "defect", "worn tyre (5.2.3)"), msg("locale:work.part", "part", "5W30", "quantity", "4.5"))
+	page := clerk.Get(card)
 	page.Labelled(msg("vehicle.recalls")).ShowsExactly("1", "26V-014")
-	page.Labelled(msg("vehicle.warranty")).
-		Shows(msg("locale:code.powertrain"), msg("vehicle.until", "limit", "1 January 2099"))
+	page.Section(msg("vehicle.warranty")).Labelled(verbatim("Powertrain")).
+		Shows(msg("vehicle.until", "limit", "1 January 2099"))
+	clerk.Get(card+"/warranty").Shows(msg("locale:code.gearbox"), "leak")
 	page.Labelled(msg("vehicle.next_service")).Shows(msg("list.or", "first", "4 May 2099", "last", "100,000 km"))
 	page.Labelled(msg("vehicle.inspection.valid")).Shows("3 May 2098")
 	clerk.Get("/visit?vin="+vin).Shows("26V-014", msg("locale:code.engine")+", "+msg("locale:code.gearbox"), "4 May 2099",
@@ -54,7 +57,7 @@ func TestCard(t *testing.T) {
 		{"cost", "100", "312.40 EUR", "60,120 km"},
 	} {
 		clerk.Get(card + "?" + test.filter + "=" + url.QueryEscape(test.value)).
-			Section(msg("history.title")).Shows(test.shown).Lacks(test.hidden)
+			Section(msg("vehicle.tab.history")).Shows(test.shown).Lacks(test.hidden)
 	}
 	mechanic := d.Hire("Wes", authz.Workshop)
 	mechanic.Get(card).Shows(verbatim("Yearly service")).Lacks("312.40")
@@ -64,8 +67,38 @@ func TestCard(t *testing.T) {
 	}
 	clerk.Header.Set("Accept-Language", "de")
 	clerk.Get(card).WantLanguage(i18n.German).
-		Shows(msg("list.or", "first", "4. Mai 2099", "last", "100.000 km"), "312,40 EUR", msg("locale:work.part", "quantity", "4,5"), "60.120 km").
-		Lacks("60,120")
+		Shows(msg("list.or", "first", "4. Mai 2099", "last", "100.000 km"), "312,40 EUR", "60.120 km").Lacks("60,120")
+	clerk.Get(card + "/history").WantLanguage(i18n.German).Shows(msg("locale:work.part", "quantity", "4,5"))
+}
+
+func TestCardLeadsToTheVehiclesOrders(t *testing.T) {
+	t.Parallel()
+	d, vin := desktest.Start(t), desktest.VIN(1)
+	clerk, card := d.Hire("Ada", authz.Reception), "/cars/"+vin
+	clerk.Header.Set("Accept-Language", "de")
+	closed := clerk.CheckIn(vin, "24000", "order", "OR-1", "work0", "Bremsen", "part0", "P-77", "price0", "1.200").Path
+	d.Drain()
+	open := clerk.CheckIn(vin, "24055", "order", "OR-2").Path
+	d.Drain()
+
+	page := clerk.Get(card).Lacks(msg("vehicle.check_in"), msg("vehicle.tab.condition"), msg("vehicle.tab.cases"))
+	orders := page.Section(msg("vehicle.tab.orders"))
+	got := []string{page.Link(msg("vehicle.order.open", "number", "OR-2")).Attr("href"), orders.Link("OR-1").Attr("href")}
+	if want := []string{open, closed}; !slices.Equal(got, want) {
+		t.Errorf("the page links to %v, want %v", got, want)
+	}
+	history := clerk.Get(card + "/history").Section(msg("vehicle.tab.history"))
+	history.Row(verbatim("Bremsen"), "OR-1").Shows("24.000 km", "P-77", "1.200,00 EUR").Lacks("24.055")
+	history.Row("24.055 km").Shows(msg("locale:record.odometer.reading.service_in")).Lacks("OR-1", "P-77")
+}
+
+func TestOnlyExaminersSeeAdviceForBuyers(t *testing.T) {
+	t.Parallel()
+	c, vin := startConsortium(t), desktest.VIN(1)
+	c.log.Reading(desktest.Lyon, vin, 90_000, 400)
+	c.log.Reading(desktest.Lyon, vin, 40_000, 0)
+	c.card(vin).Shows(msg("vehicle.verdict.no")).Lacks(msg("vehicle.advice"))
+	c.insurer.Get("/cars/"+vin).Shows(msg("vehicle.verdict.no"), msg("vehicle.advice"))
 }
 
 func TestLongHistoryOfAClassicVehicle(t *testing.T) {
@@ -75,8 +108,9 @@ func TestLongHistoryOfAClassicVehicle(t *testing.T) {
 		d.Cluster.Reading(desktest.Lyon, "short/AB12345", 10_000+50*int64(i), count-i)
 	}
 	d.Sync()
-	got := followPages(d.Hire("Ada", authz.Reception), "/cars?q=b1234", func(page *desktest.Page) (mileages []string) {
-		for _, row := range page.Section(msg("history.title")).Rows() {
+	clerk := d.Hire("Ada", authz.Reception)
+	got := followPages(clerk, clerk.Get("/cars?q=b1234").Link(msg("vehicle.tab.history")).Attr("href"), func(page *desktest.Page) (mileages []string) {
+		for _, row := range page.Section(msg("vehicle.tab.history")).Rows() {
 			mileages = append(mileages, row.Find(`[\d,]+ km`))
 		}
 		return mileages
@@ -98,7 +132,7 @@ func TestBuyersLink(t *testing.T) {
 		t.Errorf("the link yields no valid proof: %v", err)
 	}
 	d.Model.Invalidate(vin)
-	grant := clerk.WaitFor(card, msg("readers.used")).Button(msg("readers.revoke")).Attr("value")
+	grant := clerk.WaitFor(card+"/access", msg("readers.used")).Button(msg("readers.revoke")).Attr("value")
 	clerk.Post(card+"/stop", url.Values{"grant": {"nonsense"}}).WantStatus(http.StatusUnprocessableEntity)
 	clerk.Post(card+"/stop", url.Values{"grant": {grant}}).WantStatus(http.StatusOK).Lacks(msg("readers.link"))
 	if _, err := holder.Proof(t.Context(), subject); !logclient.IsForbidden(err) {

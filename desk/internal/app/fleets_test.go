@@ -95,7 +95,8 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	overview := s.manager.Get("/fleet").Lacks("777").
 		Shows(msg("fleet.headline", "count", "2"), msg("fleet.cover.ends"), msg("fleet.estimated"))
 	overview.Labelled(msg("fleet.table.stays")).ShowsExactly("1")
-	overview.Section(msg("fleet.table.stays")).Row("=<i>Van 2", turin, msg("locale:code.gearbox"))
+	overview.Section(msg("fleet.attention")).Row("=<i>Van 2", turin)
+	s.manager.Get(overview.Link(msg("fleet.table.stays")).Attr("href")).Row("=<i>Van 2", turin, msg("locale:code.gearbox"))
 	overview.Labelled(msg("fleet.column.downtime")).ShowsExactly("3", msg("fleet.tile.downtime", "amount", "6.00 EUR"))
 	overview.Labelled(msg("fleet.tile.cost")).
 		ShowsExactly("400.00 EUR", msg("fleet.tile.rate", "rate", "0.020", "currency", "EUR"))
@@ -165,7 +166,8 @@ func TestFleetCostsRespectSharingAndErasure(t *testing.T) {
 	turin.Hire("Tea", authz.Reception).CheckIn(s.other, "15000", "work0", "Gearbox", "price0", "1500")
 	turin.Drain()
 	s.garage.Sync()
-	s.manager.Get("/fleet").Shows(msg("fleet.note.unpriced", "count", "1")).Lacks("1,500.00")
+	s.manager.Get("/fleet").Lacks("1,500.00").
+		Section(msg("fleet.chart.months")).Shows(msg("fleet.note.unpriced", "count", "1"))
 
 	grant := s.log.Enter(desktest.Turin, "access.granted/1", s.other, fmt.Sprintf(
 		`{"basis":"fleet_contract","grantee":{"member":%q},"purpose":"service","types":"all","expires":%q}`,
@@ -232,11 +234,11 @@ func TestForecastsAndContactList(t *testing.T) {
 // checkPhoneLayout checks that tiles leave no empty cell, and that a long menu is easy to tap and hides no content.
 func checkPhoneLayout(b *desktest.Browser) {
 	b.Do(chromedp.EmulateViewport(320, 640))
-	b.Wait(`innerWidth === 320 && document.querySelectorAll("nav a").length >= 7`)
-	b.Wait(`[...document.querySelectorAll("nav a")].map((link) => link.getBoundingClientRect()).every((box) =>
+	b.Wait(`innerWidth === 320 && document.querySelectorAll(".bottombar > *").length === 5`)
+	b.Wait(`[...document.querySelectorAll(".bottombar > *")].map((link) => link.getBoundingClientRect()).every((box) =>
 		box.width >= 44 && box.height >= 44 && box.right <= innerWidth && box.bottom <= innerHeight)`)
-	b.Wait(`document.querySelector("nav").offsetHeight <=
-		parseFloat(getComputedStyle(document.querySelector("footer")).paddingBottom)`)
+	b.Wait(`(scrollTo(0, document.body.scrollHeight), document.querySelector("#language").getBoundingClientRect().bottom <=
+		document.querySelector(".bottombar").getBoundingClientRect().top)`)
 	b.Eval(`String(document.querySelector(".tiles > :last-child:nth-child(even)")?.remove())`)
 	b.Wait(`document.querySelector(".tiles > :last-child").offsetWidth === document.querySelector(".tiles").clientWidth`)
 	b.Do(chromedp.EmulateViewport(1280, 800))
@@ -255,6 +257,7 @@ func TestFleetPagesInBrowser_Long(t *testing.T) {
 	b.See(msg("fleet.tile.downtime"))
 	b.Inspect("fleet")
 	checkPhoneLayout(b)
+	b.Eval(`String(document.querySelector("details:has(#filter-workshop)").open = true)`)
 	b.Eval(fmt.Sprintf(`document.querySelector("#filter-workshop").value = %q`, desktest.Turin))
 	b.Click(b.Button(msg("fleet.show")))
 	b.See(msg("fleet.note.filter", "selection", "Officina di Torino (example)"))

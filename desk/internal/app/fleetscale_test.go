@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -111,6 +112,49 @@ func checkWorkbook(t testing.TB, user *desktest.User, want fleetTotals) {
 		if got[key] != sum {
 			t.Fatalf("%q = %d, want %d", key, got[key], sum)
 		}
+	}
+}
+
+// amountsIn returns a page's amounts in euros, in hundredths.
+func amountsIn(page *desktest.Page) (amounts []int64) {
+	for _, text := range regexp.MustCompile(`[\d,]+\.\d\d EUR`).FindAllString(page.Text(), -1) {
+		amount, _ := scalar.ParseAmount(text, "")
+		amounts = append(amounts, amount.Hundredths)
+	}
+	return amounts
+}
+
+func TestFleetChartsAgreeWithTheTables(t *testing.T) {
+	t.Parallel()
+	user, _ := seedFleet(t, 9)
+	sum := func(rows []*desktest.Page) (total int64) {
+		for _, row := range rows {
+			for _, amount := range amountsIn(row) {
+				total += amount
+			}
+		}
+		return total
+	}
+	for chart, period := range map[string]string{"fleet.chart.months": "", "fleet.chart.years": "2000-01-01"} {
+		drawn := sum(user.Get("/fleet?from=" + period).Section(msg(chart, "currency", "EUR")).Rows())
+		if listed := sum(user.Get("/fleet?table=components&from=" + period).Rows()); drawn != listed || drawn == 0 {
+			t.Errorf("%s adds up to %d, and the table to %d", chart, drawn, listed)
+		}
+	}
+
+	overview := user.Get("/fleet")
+	rate, models := msg("fleet.column.rate", "currency", "EUR"), user.Get("/fleet?table=models")
+	for range 2 { // ascending, then descending
+		models = user.Get("/fleet" + models.Link(rate).Attr("href"))
+	}
+	var listed []int64
+	for _, row := range models.Row(verbatim("Model 0"), "EUR").Table().Rows() {
+		listed = append(listed, amountsIn(row.Cell(rate))...)
+	}
+	_, euroCharts, _ := strings.Cut(overview.HTML, i18n.M("fleet.chart.months", "currency", "EUR").String())
+	ranked := amountsIn(desktest.NewPage(t, "text/html", euroCharts).Section(msg("fleet.chart.models")))
+	if !slices.Equal(ranked, listed) || len(ranked) != 7 {
+		t.Errorf("the ranking shows %v, and the sorted table %v", ranked, listed)
 	}
 }
 

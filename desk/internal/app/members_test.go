@@ -189,7 +189,8 @@ func (c *consortium) importRecall() {
 	upload(c.maker, file+"1\tbroken\n").Shows(verbatim("line 3")).Lacks("26V001000")
 	notices := upload(c.maker, file)
 	notices.Row("E ONE 2024", msg("recall.candidates.some"))
-	notices.Row("TWO 2024", msg("recall.candidates.none"))
+	notices.Shows(msg("recall.imported", "count", "2")).Row("TWO 2024", msg("recall.candidates.none"))
+	c.maker.Get(notices.Link(msg("recall.notices.matching")).Attr("href")).Shows("E ONE 2024").Lacks("TWO 2024")
 
 	const path = "/record/recall?campaign=26V001000"
 	proposed := c.maker.Get(path).Shows(defect, msg("recall.candidates.all", "count", "4")).Lacks(desktest.VIN(5))

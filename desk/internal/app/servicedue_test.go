@@ -69,9 +69,6 @@ func TestEveryPageAgreesOnTheNextService(t *testing.T) {
 		} {
 			expect(place, shows(page.Text(), "alert.service_overdue", "limit", limit))
 			mentions := strings.Count(page.Text(), printer.Text(i18n.Distance(test.advisedKM, "KMT")))
-			if place != "check-in" {
-				mentions-- // a card's history repeats what the workshop recorded
-			}
 			if test.servedKM > 0 && mentions != 0 {
 				t.Errorf("%s: %s still presents the old advice", test.name, place)
 			}

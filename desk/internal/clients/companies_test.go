@@ -53,7 +53,7 @@ func TestCompanyManagesItsAccounts(t *testing.T) {
 		return ines.Post("/team", desktest.Set(url.Values{"do": {action}}, fields...))
 	}
 	closing := func(name string) string {
-		return ines.Get("/team").Row(name).Button(msg("people.close")).Attr("value")
+		return ines.Get("/team").Row(name, msg("people.close")).Button(msg("people.close")).Attr("value")
 	}
 	ines.Get("/team").Lacks(msg("team.administrators"), msg("auth.administrators"))
 	self := strings.TrimPrefix(closing("Ines"), "close-")

@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/milepost-log/milepost/desk/internal/cases/casework"
@@ -25,7 +26,8 @@ func (p fleetPages) listDamage(r *ui.Request) error {
 	}
 	list := ui.Table{Columns: headings("vehicle", "date", "state"), Pager: r.Pager("after", reports.Next)}
 	for _, report := range reports.Items {
-		vehicle, state := ui.Cell{Text: i18n.Raw(report.VIN), URL: report.Path()}, ui.Cell{Text: report.State()}
+		vehicle := ui.Cell{Plate: report.Plate, Text: i18n.Raw(cmp.Or(report.VehicleName, report.VIN)), URL: report.Path()}
+		state := ui.Cell{Text: report.State(), Tone: "none"}
 		if r.Principal.Role.IsStaff() {
 			vehicle.Detail = i18n.Raw(report.ClientName)
 		}

@@ -42,8 +42,22 @@ func Portal(a *Area) platform.Feature {
 					Label: i18n.M("menu.home"), URL: "/", Permission: authz.UsePortal,
 				},
 				{
+					Position: 15, Section: "cars", Icon: "vehicle",
+					Label: i18n.M("menu.cars"), URL: "/cars", Permission: fleets.ViewFleet,
+				},
+				{
 					Position: 80, Group: ui.GroupOther, Section: "settings", Icon: "settings",
 					Label: i18n.M("portal.settings"), URL: "/settings", Permission: authz.UsePortal,
+				},
+			},
+			Tabs: []ui.MenuItem{
+				{
+					Position: 10, Section: "settings",
+					Label: i18n.M("notify.title"), URL: "/settings", Permission: authz.UsePortal,
+				},
+				{
+					Position: 60, Section: "settings",
+					Label: i18n.M("portal.data"), URL: "/settings/data", Permission: authz.UsePortal,
 				},
 			},
 			Routes: slices.Concat(
@@ -64,6 +78,10 @@ func Fleets(a *Area) platform.Feature {
 			Menu: []ui.MenuItem{{
 				Position: 20, Section: "fleet", Icon: "chart",
 				Label: i18n.M("menu.fleet"), URL: "/fleet", Permission: fleets.ViewFleet,
+			}},
+			Tabs: []ui.MenuItem{{
+				Position: 30, Section: "settings",
+				Label: i18n.M("fleet.settings"), URL: "/fleet/settings", Permission: authz.ManageClient,
 			}},
 			Routes: []ui.Route{
 				ui.Handle("GET /fleet", fleets.ViewFleet, p.showReport),

@@ -1,10 +1,15 @@
 package clients
 
 import (
+	"cmp"
 	"math"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/export"
@@ -14,30 +19,41 @@ import (
 // cell holds a value's display text. For values other than text, it also holds the value to export to a spreadsheet.
 type cell struct {
 	ui.Cell
-	typed export.Cell
+	typed  export.Cell
+	number float64 // sorts a numeric cell
+	day    string  // sorts a date
 }
 
 func textCell(text i18n.Message) cell { return cell{Cell: ui.Cell{Text: text}} }
 
 func rawCell(text string) cell { return textCell(i18n.Raw(text)) }
 
-func countCell(n int) cell { return cell{ui.Cell{Text: i18n.Value(n)}, export.Int(n)} }
+func countCell(n int) cell {
+	return cell{Cell: ui.NumberCell(int64(n)), typed: export.Int(n), number: float64(n)}
+}
 
-func dayCell(day string) cell { return cell{ui.Cell{Text: i18n.Value(i18n.Day(day))}, export.Day(day)} }
+func dayCell(day string) cell { return cell{Cell: ui.DayCell(day), typed: export.Day(day), day: day} }
 
 func moneyCell(amount scalar.Amount) cell {
-	return cell{ui.Cell{Text: i18n.Value(amount)}, export.Hundredths(amount.Hundredths)}
+	return cell{Cell: ui.MoneyCell(amount), typed: export.Hundredths(amount.Hundredths), number: float64(amount.Hundredths)}
 }
 
 // decimalCell returns a cell that is displayed with one decimal place and exported with two.
 func decimalCell(value float64) cell {
-	return cell{ui.Cell{Text: i18n.Value(tenths(value))}, export.Hundredths(int64(math.Round(value * 100)))}
+	return cell{
+		Cell:  ui.Cell{Text: i18n.Value(tenths(value)), Numeric: true},
+		typed: export.Hundredths(int64(math.Round(value * 100))), number: value,
+	}
 }
 
 func tenths(value float64) i18n.Hundredths { return i18n.Hundredths(math.Round(value*10) * 10) }
 
 func vehicleCell(v *fleets.Vehicle) cell {
-	return cell{Cell: ui.Cell{Text: i18n.Raw(v.Label), URL: vehicles.Path(v.VIN)}}
+	c := cell{Cell: ui.Cell{Plate: v.Plate, URL: vehicles.Path(v.VIN)}, typed: export.Text(v.Label)}
+	if v.Label != v.Plate {
+		c.Text = i18n.Raw(v.Label)
+	}
+	return c
 }
 
 func verdictCell(v *fleets.Vehicle) cell {
@@ -58,6 +74,42 @@ func newTable[T any](name string, columns []ui.Column, items []T, row func(T) []
 }
 
 func (t table) title() i18n.Message { return i18n.M("fleet.table." + t.name) }
+
+// columnNames identifies the columns in URLs. They are numbered, because each currency adds columns.
+func (t table) columnNames() (names []string) {
+	for i := range t.columns {
+		names = append(names, strconv.Itoa(i+1))
+	}
+	return names
+}
+
+// sorted returns the table in another order. An unknown column leaves the order unchanged.
+func (t table) sorted(by store.Sort, printer *i18n.Printer) table {
+	column := slices.Index(t.columnNames(), by.Column)
+	if column < 0 {
+		return t
+	}
+	type key struct {
+		row    int
+		number float64
+		text   string
+	}
+	keys, unsorted := make([]key, t.length), t.row
+	for i := range keys {
+		c := unsorted(i)[column]
+		if keys[i] = (key{i, c.number, c.day}); !c.Numeric && c.day == "" {
+			keys[i].text = strings.ToLower(c.Plate + printer.Text(c.Text))
+		}
+	}
+	slices.SortStableFunc(keys, func(a, b key) int {
+		if by.Descending {
+			a, b = b, a
+		}
+		return cmp.Or(cmp.Compare(a.number, b.number), strings.Compare(a.text, b.text))
+	})
+	t.row = func(i int) []cell { return unsorted(keys[i].row) }
+	return t
+}
 
 func (t table) page(start, size int) ui.Table {
 	page := ui.Table{Columns: t.columns}

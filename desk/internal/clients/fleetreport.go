@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
-	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -19,9 +18,6 @@ import (
 	"github.com/milepost-log/milepost/internal/export"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
-
-// previewRows is the number of rows of each table on the overview.
-const previewRows = 5
 
 var errPeriod = i18n.NewError("field", i18n.M("fleet.period.invalid"))
 
@@ -45,62 +41,65 @@ func (p fleetPages) parseFilter(r *ui.Request) (fleets.Filter, error) {
 	}, nil
 }
 
-// loadReport returns the report and the table that the request selects. If the request selects no table, it returns
-// all tables.
-func (p fleetPages) loadReport(r *ui.Request, listWork bool) (layout, []table, error) {
+// filterParameters are the query parameters that every link within the report retains.
+var filterParameters = []string{"from", "to", "workshop", "model", "depot"}
+
+func (p fleetPages) loadReport(r *ui.Request, listWork bool) (layout, error) {
 	filter, err := p.parseFilter(r)
 	if err != nil {
-		return layout{}, nil, err
+		return layout{}, err
 	}
 	filter.ListWork = listWork
 	report, err := p.Fleets.Report(r.Context(), r.Principal, filter)
 	if err != nil {
-		return layout{}, nil, err
+		return layout{}, err
 	}
 	legalNames := map[string]string{}
 	for name := range report.Choices.Workshops {
 		legalNames[name] = p.Log.Member(r.Context(), name).LegalName
 	}
-	l := layout{Report: report, printer: r.Printer, behind: p.Model.Behind(), memberName: func(name string) i18n.Message {
-		return i18n.Raw(cmp.Or(legalNames[name], name))
-	}}
-	only := r.FormValue("table")
-	tables := slices.DeleteFunc(l.tables(), func(t table) bool { return only != "" && t.name != only })
-	if len(tables) == 0 {
-		return layout{}, nil, ui.ErrNotFound
+	l := layout{Report: report, printer: r.Printer, behind: p.Model.Behind(), query: url.Values{}}
+	l.memberName = func(name string) i18n.Message { return i18n.Raw(cmp.Or(legalNames[name], name)) }
+	for _, name := range filterParameters {
+		l.query.Set(name, r.FormValue(name))
 	}
-	return l, tables, nil
+	return l, nil
+}
+
+// selectTables returns the table that the request names, in the requested order. If it names none, it returns all.
+func selectTables(r *ui.Request, tables []table) ([]table, error) {
+	name := r.FormValue("table")
+	if name == "" {
+		return tables, nil
+	}
+	i := slices.IndexFunc(tables, func(t table) bool { return t.name == name })
+	if i < 0 {
+		return nil, ui.ErrNotFound
+	}
+	return []table{tables[i].sorted(r.Sort("after"), r.Printer)}, nil
 }
 
 type reportView struct {
-	Headline  i18n.Message
-	Tiles     []tile
-	Notes     []i18n.Message
-	Filters   form.View
-	Sections  []section
-	Only      string // name of the single table that is shown; empty on the overview
-	CanManage bool
+	Headline         i18n.Message
+	Notes            []i18n.Message
+	Periods, Exports []ui.Link
+	Period           i18n.Message // names the selected period
+	Filters          form.View
+	Tabs             ui.Tabs
 
-	query url.Values
-}
-
-type section struct {
-	Name   string
-	Title  i18n.Message
-	Length int
-	Table  ui.Table
-}
-
-// Link returns a URL for the first page at path, with the current filters and one additional query parameter.
-func (v reportView) Link(path, name, value string) string {
-	query := maps.Clone(v.query)
-	query.Del("after")
-	query.Set(name, value)
-	return path + "?" + query.Encode()
+	Overview *fleetOverview // nil if a table is shown
+	Only     string         // name of that table
+	Table    ui.Table
 }
 
 func (p fleetPages) showReport(r *ui.Request) error {
-	l, tables, err := p.loadReport(r, r.FormValue("table") == workTable)
+	only := r.FormValue("table")
+	l, err := p.loadReport(r, only == workTable)
+	if err != nil {
+		return err
+	}
+	all := l.tables()
+	selected, err := selectTables(r, all)
 	if err != nil {
 		return err
 	}
@@ -109,26 +108,70 @@ func (p fleetPages) showReport(r *ui.Request) error {
 		return store.ErrCursor
 	}
 	view := reportView{
-		Headline: l.headline(), Tiles: l.tiles(), Notes: l.notes(), Filters: l.filters(), Only: r.FormValue("table"),
-		CanManage: r.Principal.Can(authz.ManageClient), query: r.URL.Query(),
+		Headline: l.headline(), Notes: l.notes(), Filters: l.filters(), Tabs: l.tabs(all, only), Only: only,
+		Exports: l.exports(only, r.FormValue("sort_after")),
 	}
+	view.Periods, view.Period = l.periods(only)
+	if only == "" {
+		view.Overview = l.overview()
+	} else {
+		view.Table = sortablePage(r, selected[0], start)
+	}
+	return r.Render(http.StatusOK, r.Page("fleet", "fleet", i18n.M("menu.fleet")), view)
+}
+
+func sortablePage(r *ui.Request, t table, start int) ui.Table {
+	page, next := t.page(start, store.PageSize), ""
+	if start+store.PageSize < t.length {
+		next = strconv.Itoa(start + store.PageSize)
+	}
+	page.Pager, page.Columns = r.Pager("after", next), r.SortableColumns("after", t.columnNames()...)
+	for i, column := range t.columns {
+		page.Columns[i].Label = column.Label
+	}
+	return page
+}
+
+// tabs omits empty tables, except the one that is shown.
+func (l layout) tabs(tables []table, current string) ui.Tabs {
+	tabs := ui.Tabs{Label: i18n.M("layout.tabs"), Links: []ui.Link{
+		{Label: i18n.M("fleet.overview"), URL: l.tableLink(""), Current: current == ""},
+	}}
 	for _, t := range tables {
-		s := section{Name: t.name, Title: t.title(), Length: t.length}
-		if view.Only != "" {
-			next := ""
-			if start+store.PageSize < t.length {
-				next = strconv.Itoa(start + store.PageSize)
-			}
-			s.Table = t.page(start, store.PageSize)
-			s.Table.Pager = r.Pager("after", next)
-		} else if t.name == workTable {
-			s.Length = l.Total.Lines
-		} else {
-			s.Table = t.page(0, previewRows)
+		if t.length > 0 || t.name == current || t.name == workTable && l.Total.Lines > 0 {
+			tabs.Links = append(tabs.Links, ui.Link{Label: t.title(), URL: l.tableLink(t.name), Current: t.name == current})
 		}
-		view.Sections = append(view.Sections, s)
 	}
-	return r.Render(http.StatusOK, ui.Page{Template: "fleet", Title: i18n.M("menu.fleet"), Section: "fleet"}, view)
+	return tabs
+}
+
+// periods returns links to the usual periods, and the name of the report's period.
+func (l layout) periods(table string) (links []ui.Link, selected i18n.Message) {
+	selected = i18n.M("fleet.period.other")
+	add := func(label i18n.Message, first, last time.Time) {
+		from, to := first.Format(time.DateOnly), last.Format(time.DateOnly)
+		links = append(links, ui.Link{Label: label, URL: l.link("/fleet", "table", table, "from", from, "to", to)})
+		if from == l.From.Format(time.DateOnly) && to == l.lastDay().Format(time.DateOnly) {
+			selected = label
+		}
+	}
+	newYear := time.Date(l.Now.Year(), 1, 1, 0, 0, 0, 0, l.Now.Location())
+	add(i18n.M("fleet.period.this_year"), newYear, l.Now)
+	add(i18n.M("fleet.period.last_year"), newYear.AddDate(-1, 0, 0), newYear.AddDate(0, 0, -1))
+	for _, months := range []int{3, 12, 24} {
+		add(i18n.M("fleet.period.months", "months", months), l.Now.AddDate(0, -months, 1), l.Now)
+	}
+	return links, selected
+}
+
+func (l layout) exports(table, order string) (links []ui.Link) {
+	for _, format := range [][2]string{{"xlsx", "Excel"}, {"pdf", "PDF"}, {"csv", "CSV"}} {
+		links = append(links, ui.Link{
+			Label: i18n.M("fleet.export", "format", format[1]),
+			URL:   l.link("/fleet/export", "format", format[0], "table", table, "sort_after", order),
+		})
+	}
+	return links
 }
 
 func (l layout) filters() form.View {
@@ -157,7 +200,11 @@ func (l layout) filters() form.View {
 // exportReport sends the report as a file. The default format is XLSX. A CSV file can hold only one table, and
 // contains the line items unless the request selects another table.
 func (p fleetPages) exportReport(r *ui.Request) error {
-	l, tables, err := p.loadReport(r, true)
+	l, err := p.loadReport(r, true)
+	if err != nil {
+		return err
+	}
+	tables, err := selectTables(r, l.tables())
 	if err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func (p fleetPages) renderSettings(r *ui.Request, errs form.Errors) error {
 		Amounts, Label form.View
 		Saved          bool
 	}{r.Present(amounts, errs), r.Present(labelSpec, errs), errs == nil && r.URL.Query().Has("saved")}
-	page := ui.Page{Template: "fleet-settings", Title: i18n.M("fleet.settings"), Section: "fleet", URL: r.URL.Path}
+	page := ui.Page{Template: "fleet-settings", Title: i18n.M("fleet.settings"), Section: "settings", URL: r.URL.Path}
 	return r.Render(ui.FormStatus(errs), page, view)
 }
 

@@ -12,16 +12,20 @@ import (
 type tile struct {
 	Label, Value, Detail i18n.Message
 	Late                 bool
+	URL                  string // leads to the table behind the figure
 }
 
 func (l layout) headline() i18n.Message { return i18n.M("fleet.headline", "count", len(l.Vehicles)) }
 
 func (l layout) tiles() []tile {
-	present := tile{Label: i18n.M("fleet.table.stays"), Value: i18n.Value(l.Present)}
+	present := tile{Label: i18n.M("fleet.table.stays"), Value: i18n.Value(l.Present), URL: l.tableLink("stays")}
 	if len(l.InWorkshop) > 0 {
 		present.Detail = i18n.M("fleet.tile.longest", "day", i18n.Date(l.InWorkshop[0].From))
 	}
-	down := tile{Label: i18n.M("fleet.column.downtime"), Value: i18n.Value(tenths(l.Total.DowntimeDays))}
+	down := tile{
+		Label: i18n.M("fleet.column.downtime"), Value: i18n.Value(tenths(l.Total.DowntimeDays)),
+		URL: l.tableLink("workshops"),
+	}
 	if !l.DailyCost.IsZero() {
 		down.Detail = i18n.M("fleet.tile.downtime", "amount", l.DowntimeCost(l.Total.DowntimeDays))
 	}
@@ -29,14 +33,14 @@ func (l layout) tiles() []tile {
 		present,
 		{
 			Label: i18n.M("fleet.overdue"), Value: i18n.Value(l.Overdue), Late: l.Overdue > 0,
-			Detail: i18n.M("fleet.tile.upcoming", "count", len(l.Due)-l.Overdue),
+			Detail: i18n.M("fleet.tile.upcoming", "count", len(l.Due)-l.Overdue), URL: l.tableLink("due"),
 		},
-		{Label: i18n.M("fleet.table.cover"), Value: i18n.Value(len(l.Cover))},
-		{Label: i18n.M("fleet.table.verdicts"), Value: i18n.Value(len(l.Doubtful))},
+		{Label: i18n.M("fleet.table.cover"), Value: i18n.Value(len(l.Cover)), URL: l.tableLink("cover")},
+		{Label: i18n.M("fleet.table.verdicts"), Value: i18n.Value(len(l.Doubtful)), URL: l.tableLink("verdicts")},
 		down,
 	}
 	for _, sum := range l.Total.Cost {
-		cost := tile{Label: i18n.M("fleet.tile.cost"), Value: i18n.Value(sum)}
+		cost := tile{Label: i18n.M("fleet.tile.cost"), Value: i18n.Value(sum), URL: l.tableLink("components")}
 		if rate, ok := l.Total.PerKM(sum.Currency); ok {
 			cost.Detail = i18n.M("fleet.tile.rate", "rate", l.printer.Decimal(rate, 3), "currency", sum.Currency)
 		}
@@ -52,8 +56,8 @@ func (l layout) notes() []i18n.Message {
 	if selection = slices.DeleteFunc(selection, i18n.Message.IsZero); len(selection) > 0 {
 		notes = append(notes, i18n.M("fleet.note.filter", "selection", selection))
 	}
-	if l.Total.Unpriced > 0 {
-		notes = append(notes, i18n.M("fleet.note.unpriced", "count", l.Total.Unpriced))
+	if unpriced := l.unpriced(); !unpriced.IsZero() {
+		notes = append(notes, unpriced)
 	}
 	if l.Unclear > 0 {
 		notes = append(notes, i18n.M("fleet.note.unclear", "count", l.Unclear))
@@ -65,6 +69,14 @@ func (l layout) notes() []i18n.Message {
 		notes = append(notes, i18n.M("fleet.note.behind"))
 	}
 	return notes
+}
+
+// unpriced warns that costs are incomplete. It is zero if every job has a price.
+func (l layout) unpriced() i18n.Message {
+	if l.Total.Unpriced == 0 {
+		return i18n.Message{}
+	}
+	return i18n.M("fleet.note.unpriced", "count", l.Total.Unpriced)
 }
 
 func (l layout) lastDay() time.Time { return l.To.AddDate(0, 0, -1) }

@@ -2,8 +2,11 @@ package clients
 
 import (
 	"cmp"
+	"maps"
 	"math"
+	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
@@ -11,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/fleet"
@@ -21,10 +25,11 @@ type layout struct {
 	*fleets.Report
 	printer    *i18n.Printer
 	memberName func(string) i18n.Message
-	behind     bool // the read model lags
+	behind     bool       // the read model lags
+	query      url.Values // the filters, as the request specifies them
 }
 
-// workTable names the table of all work lines. That table is too long for the overview and for PDF files.
+// workTable names the table of all work lines. That table is too long for PDF files.
 const workTable = "work"
 
 func (l layout) tables() []table {
@@ -34,11 +39,25 @@ func (l layout) tables() []table {
 	}
 }
 
+// link returns the URL at path with the report's filters and further parameters, given as names and values.
+func (l layout) link(path string, pairs ...string) string {
+	query := maps.Clone(l.query)
+	for pair := range slices.Chunk(pairs, 2) {
+		query.Set(pair[0], pair[1])
+	}
+	maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
+	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
+}
+
+func (l layout) tableLink(name string) string { return l.link("/fleet", "table", name) }
+
 func (l layout) dateCell(at time.Time) cell {
 	return dayCell(at.In(l.printer.Zone).Format(time.DateOnly))
 }
 
-func component(work string) i18n.Message { return vehicles.CodeLabel("component", work) }
+func component(work string) i18n.Message {
+	return vehicles.Capitalised(vehicles.CodeLabel("component", work))
+}
 
 func (l layout) stays() table {
 	columns := append(headings("vehicle", "workshop", "reason", "state", "since", "ready"), l.downtimeColumns()...)
@@ -51,17 +70,18 @@ func (l layout) stays() table {
 		}
 		return append([]cell{
 			vehicleCell(stay.Vehicle), textCell(l.memberName(stay.Workshop)),
-			textCell(i18n.Value(vehicles.CodeLabels("component", stay.Work))), textCell(stayState(stay.State)),
+			textCell(vehicles.Capitalised(i18n.Value(vehicles.CodeLabels("component", stay.Work)))),
+			{Cell: stayState(stay.State)},
 			l.dateCell(stay.From), ready,
 		}, l.downtimeCells(max(0, fleets.Days(l.Now.Sub(stay.From))))...)
 	})
 }
 
-func stayState(state string) i18n.Message {
+func stayState(state string) ui.Cell {
 	if state == fleet.CheckedIn {
-		return i18n.M("fleet.checked_in")
+		return ui.Cell{Text: i18n.M("fleet.checked_in"), Tone: "info"}
 	}
-	return vehicles.CodeLabel("repair.stage", state)
+	return ui.Cell{Text: vehicles.CodeLabel("repair.stage", state), Tone: visits.Stage(state).Tone()}
 }
 
 func alertTable(name string, alerts []fleets.Alert) table {
@@ -173,15 +193,16 @@ func (l layout) costCells(costs fleets.Costs) []cell {
 	return cells
 }
 
-// rateCells returns the cost per 1,000 km. At that scale, two decimal places are precise enough.
-func (l layout) rateCells(totals *fleets.Totals) []cell {
-	var rates fleets.Costs
+func (l layout) rateCells(totals *fleets.Totals) []cell { return l.costCells(ratesOf(totals)) }
+
+// ratesOf returns the cost per 1,000 km. At that scale, two decimal places are precise enough.
+func ratesOf(totals *fleets.Totals) (rates fleets.Costs) {
 	for _, sum := range totals.Cost {
 		if rate, ok := totals.PerKM(sum.Currency); ok {
 			rates = append(rates, scalar.Amount{Hundredths: int64(math.Round(rate * 1000 * 100)), Currency: sum.Currency})
 		}
 	}
-	return l.costCells(rates)
+	return rates
 }
 
 func (l layout) downtimeColumns() []ui.Column {

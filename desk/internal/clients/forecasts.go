@@ -51,7 +51,7 @@ func (p fleetPages) showOutlook(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(ui.FormStatus(errs), ui.Page{Template: "forecast", Title: i18n.M("forecast.title")}, outlookView{
+	return r.Render(ui.FormStatus(errs), r.Page("forecast", vehicleSection(r), i18n.M("forecast.title")), outlookView{
 		Outlook: o, Distance: describeDistance(o), NextService: describeService(o),
 		RepairTable: repairTable(o.Repairs), ValueTable: valueTable(o.Values),
 		Engine: form.View{Spec: engineSpec, Values: r.URL.Query(), Errors: errs},
@@ -102,8 +102,8 @@ func repairTable(chances []outlook.RepairChance) ui.Table {
 		// Never show 0% or 100%, because an estimate is never certain.
 		percent := min(99, max(1, int(math.Round(100*c.Chance))))
 		t.Rows = append(t.Rows, []ui.Cell{
-			{Text: component(c.Peers.Kind)}, {Text: i18n.M("forecast.percent", "percent", percent)},
-			{Text: i18n.Value(c.Own)}, {Text: basis(c.Peers)},
+			{Text: component(c.Peers.Kind)}, {Text: i18n.M("forecast.percent", "percent", percent), Numeric: true},
+			{Text: i18n.Value(c.Own), Numeric: true}, {Text: basis(c.Peers)},
 		})
 	}
 	return t

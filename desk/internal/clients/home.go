@@ -1,9 +1,9 @@
 package clients
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -24,34 +24,86 @@ func (p homePages) routes() []ui.Route {
 	}
 }
 
+// homeRows is the number of vehicles, and of things that are due, that the home page lists for a company.
+const homeRows = 5
+
 type homeView struct {
-	Dashboard     trade.Dashboard
-	Query         string
-	Searchable    bool
-	Vehicles      ui.List[vehicles.Summary]
-	Notifications ui.List[notify.Notification]
+	Repairs       ui.List[openRepair]
+	Due           []fleets.Alert
+	Vehicles      []vehicles.Summary
+	MoreVehicles  bool
+	Notifications ui.List[notification]
+
+	// The remaining fields are empty for a private owner.
+	Tiles     []tile
+	Dashboard trade.Dashboard
 }
 
-func (p homePages) home(r *ui.Request) error {
-	query := strings.TrimSpace(r.FormValue("q"))
-	owned, err := p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+func (p homePages) home(r *ui.Request) (err error) {
+	if query := r.URL.Query(); query.Has("q") || query.Has("after") {
+		return r.Redirect("/cars?" + query.Encode())
+	}
+	var view homeView
+	if view.Repairs, err = p.openRepairs(r); err != nil {
+		return err
+	}
+	owned, err := p.Vehicles.Search(r.Context(), r.Principal, "", "")
 	if err != nil {
 		return err
 	}
-	news, err := p.Notify.List(r.Context(), r.Principal, r.Printer.Language, r.FormValue("older"))
-	if err != nil {
+	view.Vehicles, view.MoreVehicles = owned.Items[:min(len(owned.Items), homeRows)], len(owned.Items) > homeRows
+	if err := p.addDue(r, &view); err != nil {
 		return err
 	}
-	dashboard, err := p.Dashboard(r)
-	if err != nil {
+	if view.Notifications, err = p.notifications(r); err != nil {
 		return err
 	}
-	page := ui.Page{Template: "portal-home", Title: i18n.M("menu.home"), Section: "home"}
-	return r.Render(http.StatusOK, page, homeView{
-		Dashboard: dashboard, Query: query, Searchable: r.Principal.Can(fleets.ViewFleet),
-		Vehicles:      ui.NewList(r, "after", owned),
-		Notifications: ui.NewList(r, "older", news),
-	})
+	if view.Dashboard, err = p.Dashboard(r); err != nil {
+		return err
+	}
+	return r.Render(http.StatusOK, r.Page("portal-home", "home", i18n.M("menu.home")), view)
+}
+
+type notification struct {
+	notify.Notification
+	Plate string // empty if unknown
+}
+
+func (p homePages) notifications(r *ui.Request) (ui.List[notification], error) {
+	page, err := p.Notify.List(r.Context(), r.Principal, r.Printer.Language, r.FormValue("older"))
+	list := ui.List[notification]{Pager: r.Pager("older", page.Next)}
+	for _, news := range page.Items {
+		item := notification{Notification: news}
+		if news.Vehicle != "" && err == nil {
+			item.Plate, err = p.Vehicles.OwnPlate(r.Context(), r.Principal, news.Vehicle)
+		}
+		list.Items = append(list.Items, item)
+	}
+	return list, err
+}
+
+func (p homePages) openRepairs(r *ui.Request) (ui.List[openRepair], error) {
+	page, err := p.SelfService.OpenRepairs(r.Context(), r.Principal, r.FormValue("repairs"))
+	list := ui.List[openRepair]{Pager: r.Pager("repairs", page.Next)}
+	for _, open := range page.Items {
+		repair := describeRepair(r, open.Order)
+		repair.Plate, repair.Vehicle = open.Plate, cmp.Or(open.Name, open.Order.Title())
+		list.Items = append(list.Items, repair)
+	}
+	return list, err
+}
+
+// addDue lists everything that is due for an owner. A company gets its key figures and the most urgent items.
+func (p homePages) addDue(r *ui.Request, view *homeView) (err error) {
+	if !r.Principal.Can(fleets.ViewFleet) {
+		view.Due, err = p.Fleets.Due(r.Context(), r.Principal, r.Printer.Zone)
+		return err
+	}
+	report, err := fleetPages(p).loadReport(r, false)
+	if err == nil && len(report.Vehicles) > 0 {
+		view.Tiles, view.Due = report.tiles(), report.Due[:min(len(report.Due), homeRows)]
+	}
+	return err
 }
 
 func (p homePages) markRead(r *ui.Request) error {

@@ -86,6 +86,8 @@ func (j *journey) approveAndCollect() {
 	b := j.browser
 	j.estimate(j.order)
 	j.Drain()
+	b.Open("/")
+	b.See(msg("portal.repair.estimate", "amount", "312.40 EUR"))
 	b.Open(desktest.WaitForMail(j.t, j.inbox, msg("portal.repair.awaiting_approval")).Link())
 	b.See(msg("portal.repair.approve", "amount", "312.40 EUR"))
 	j.inspect("estimate")

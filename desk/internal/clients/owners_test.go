@@ -34,7 +34,7 @@ func TestRemindersAreSentOnce(t *testing.T) {
 	log.Advance(time.Second) // reads are logged in whole seconds, and an owner sees only those after the assignment
 	_, err := log.As(desktest.Manufacturer).Proof(t.Context(), record.VehicleSubject(vin))
 	desktest.Must(t, err)
-	owner.WaitFor("/cars/"+vin, msg("readers.read", "member", "Example Motors (example)"))
+	owner.WaitFor("/cars/"+vin+"/access", msg("readers.read", "member", "Example Motors (example)"))
 	scan(`"brake_pad_wear":{"fl":85},` + misfire)
 	g.Stop()
 	g.Start()
@@ -87,7 +87,7 @@ func TestRemindersAreSentOnce(t *testing.T) {
 
 func TestOwnerRequests(t *testing.T) {
 	g, vin := openGarage(t), desktest.VIN(1)
-	car := "/cars/" + vin
+	car, access := "/cars/"+vin, "/cars/"+vin+"/access"
 	foreign := g.Cluster.Reading(desktest.Turin, vin, 60_000, 500)
 	g.service(vin, 200)
 	owner := g.AddOwner("Odile Exemple", vin)
@@ -105,8 +105,8 @@ func TestOwnerRequests(t *testing.T) {
 	link := owner.Post(car+"/share", nil).URL(`^https://check\.example/.+`)
 	g.Drain()
 	desktest.Must(t, g.openLink(link))
-	owner.Post(car+"/stop", desktest.Set(nil, "grant", owner.Get(car).Button(msg("readers.revoke")).Attr("value")))
-	owner.WaitFor(car, msg("portal.reader.ended"))
+	owner.Post(car+"/stop", desktest.Set(nil, "grant", owner.Get(access).Button(msg("readers.revoke")).Attr("value")))
+	owner.WaitFor(access, msg("portal.reader.ended"))
 	if g.openLink(link) == nil {
 		t.Error("the revoked link still works")
 	}
@@ -142,8 +142,10 @@ func TestOwnerRequests(t *testing.T) {
 	g.Cluster.Advance(2 * time.Second)
 	next := g.AddOwner("Marc", vin)
 	owner.Try(car).WantStatus(http.StatusForbidden)
-	next.Get(car).Shows(verbatim("Brake pads")).
-		Lacks("Odile", "312.40", "/documents/", "/repairs/", msg("portal.reader.ended"))
+	next.Get(car).Shows(verbatim("Brake pads"))
+	for _, tab := range []string{"", "/history", "/orders", "/documents", "/access"} {
+		next.Get(car+tab).Lacks("Odile", "312.40", "/documents/", "/repairs/", msg("portal.reader.ended"))
+	}
 	next.Get(car + "?cost=300").Lacks(verbatim("Brake pads"))
 	next.Try(document).WantStatus(http.StatusForbidden)
 
@@ -177,7 +179,10 @@ func TestOwnerAppliesAndLeavesWithoutMail(t *testing.T) {
 	ada.Try(application + "/documents/1").WantStatus(http.StatusNotFound)
 
 	owner.WaitFor("/", msg("reminder.service.soon"))
-	owner.Get("/cars/" + vin).Shows("312.40")
+	owner.Get("/").Section(msg("portal.due")).Row("AB-123-CD", msg("fleet.due.service"))
+	owner.Get("/cars/"+vin).Shows("312.40", "AB-123-CD")
+	owner.Get("/?q=ab123").Shows(vin)
+	owner.Get("/cars?q=zz9").Lacks(vin)
 	owner.Get("/settings/export").Shows("Odile Exemple", "odile@owner.example", "06 39 98 12 34", "AB-123-CD", vin)
 	calendar := g.path(owner.Post("/settings/calendar", desktest.Set(nil, "do", "enable")).Find(`http\S+`))
 	owner.Post("/settings/erase", nil).WantStatus(http.StatusUnprocessableEntity)

@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"net/http"
 	"net/url"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -15,7 +16,8 @@ type settingsPages struct{ *Area }
 
 func (p settingsPages) routes() []ui.Route {
 	return []ui.Route{
-		ui.Handle("GET /settings", authz.UsePortal, func(r *ui.Request) error { return p.render(r, "", nil) }),
+		ui.Handle("GET /settings", authz.UsePortal, func(r *ui.Request) error { return p.render(r, "") }),
+		ui.Handle("GET /settings/data", authz.UsePortal, blank(p.renderData)),
 		ui.Handle("POST /settings/mail", authz.UsePortal, p.subscribe),
 		ui.Handle("POST /settings/calendar", authz.UsePortal, p.changeCalendar),
 		ui.Handle("GET /settings/export", authz.UsePortal, p.export),
@@ -24,10 +26,10 @@ func (p settingsPages) routes() []ui.Route {
 }
 
 type preferencesView struct {
-	Mail, Erase  form.View
+	Mail         form.View
 	CalendarLink string // set only when the link has just been created
 
-	Saved, CanMail, HasCalendar, CanManage bool
+	Saved, CanMail, HasCalendar bool
 }
 
 func subscriptionForm(subscribed []notify.Kind) form.View {
@@ -56,7 +58,7 @@ func erasureSpec(role authz.Role) form.Spec {
 	}
 }
 
-func (p settingsPages) render(r *ui.Request, calendarLink string, eraseErrors form.Errors) error {
+func (p settingsPages) render(r *ui.Request, calendarLink string) error {
 	subscribed, err := p.Notify.Subscriptions(r.Context(), r.Principal)
 	if err != nil {
 		return err
@@ -66,11 +68,16 @@ func (p settingsPages) render(r *ui.Request, calendarLink string, eraseErrors fo
 		return err
 	}
 	page := ui.Page{Template: "portal-settings", Title: i18n.M("portal.settings"), Section: "settings", URL: "/settings"}
-	return r.Render(ui.FormStatus(eraseErrors), page, preferencesView{
+	return r.Render(http.StatusOK, page, preferencesView{
 		Mail: subscriptionForm(subscribed), CanMail: p.Notify.CanMail(), Saved: r.FormValue("saved") != "",
-		HasCalendar: hasCalendar, CalendarLink: calendarLink, CanManage: r.Principal.Can(authz.ManageClient),
-		Erase: form.View{Spec: erasureSpec(r.Principal.Role), Action: "/settings/erase", Errors: eraseErrors},
+		HasCalendar: hasCalendar, CalendarLink: calendarLink,
 	})
+}
+
+func (p settingsPages) renderData(r *ui.Request, errs form.Errors) error {
+	page := ui.Page{Template: "portal-data", Title: i18n.M("portal.data"), Section: "settings", URL: "/settings/data"}
+	return r.Render(ui.FormStatus(errs), page,
+		form.View{Spec: erasureSpec(r.Principal.Role), Action: "/settings/erase", Errors: errs})
 }
 
 func (p settingsPages) subscribe(r *ui.Request) error {
@@ -95,7 +102,7 @@ func (p settingsPages) changeCalendar(r *ui.Request) (err error) {
 	if err != nil {
 		return err
 	}
-	return p.render(r, link, nil)
+	return p.render(r, link)
 }
 
 func (p settingsPages) export(r *ui.Request) error {
@@ -108,7 +115,7 @@ func (p settingsPages) export(r *ui.Request) error {
 
 func (p settingsPages) erase(r *ui.Request) error {
 	if errs := erasureSpec(r.Principal.Role).Validate(r.PostForm, nil); len(errs) > 0 {
-		return p.render(r, "", errs)
+		return p.renderData(r, errs)
 	}
 	erase := p.PortalAuth.Leave
 	if r.Principal.Role == authz.Owner {

@@ -4,15 +4,17 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/clients/selfservice"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -25,8 +27,8 @@ func (p vehiclePages) routes() []ui.Route {
 	const maxUpload = ui.MaxFileBytes + 2*ui.MaxFormBytes
 	book, receipt := p.serveRequest(p.SelfService.Booking), p.serveRequest(p.SelfService.Receipt)
 	correction := p.serveRequest(p.SelfService.Correction)
-	return []ui.Route{
-		ui.Handle("GET /cars/{vin}", authz.UsePortal, ui.WithVIN(p.card)),
+	return append(register.VehicleTabRoutes(authz.UsePortal, p.card),
+		ui.Handle("GET /cars", authz.UsePortal, p.list),
 		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, ui.WithVIN(p.share)),
 		ui.Handle("GET /cars/{vin}/book", authz.RequestService, book),
 		ui.Handle("POST /cars/{vin}/book", authz.RequestService, book),
@@ -36,13 +38,38 @@ func (p vehiclePages) routes() []ui.Route {
 		ui.Handle("POST /cars/{vin}/correction", authz.RequestService, correction).WithUploads(maxUpload),
 		ui.Handle("GET /repairs/{id}", authz.UsePortal, p.repair),
 		ui.Handle("POST /repairs/{id}", authz.RequestService, p.decide),
+	)
+}
+
+// vehicleSection returns the menu item to which a vehicle's pages belong. Only companies have one for vehicles.
+func vehicleSection(r *ui.Request) string {
+	if r.Principal.Role.IsStaff() || r.Principal.Can(fleets.ViewFleet) {
+		return "cars"
 	}
+	return "home"
+}
+
+func (p vehiclePages) list(r *ui.Request) error {
+	query := strings.TrimSpace(r.FormValue("q"))
+	owned, err := p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+	if err != nil {
+		return err
+	}
+	view := struct {
+		Query    string
+		Vehicles ui.List[vehicles.Summary]
+		HasFleet bool
+	}{query, ui.NewList(r, "after", owned), r.Principal.Can(fleets.ViewFleet)}
+	return r.Render(http.StatusOK, r.Page("portal-vehicles", vehicleSection(r), i18n.M("portal.vehicles")), view)
 }
 
 type ownedVehicleView struct {
 	*vehicles.Card
 	Activity           selfservice.Activity
+	Open               []openRepair
 	Path               string
+	Tab                register.VehicleTab
+	Tabs               ui.Tabs
 	Filter             vehicles.Filter
 	Pager, RepairPager ui.Pager
 
@@ -52,16 +79,19 @@ type ownedVehicleView struct {
 	CanRequest, CanSeeCosts bool
 }
 
-func (p vehiclePages) card(r *ui.Request, vin string) (err error) {
+func (p vehiclePages) card(r *ui.Request, vin string, tab register.VehicleTab) (err error) {
+	if tab == register.TabOverview && r.URL.Query().Has("repairs") {
+		tab = register.TabOrders
+	}
 	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // an invalid value disables the filter
 	view := ownedVehicleView{
-		Path: vehicles.Path(vin), Sent: r.FormValue("sent") != "",
+		Path: vehicles.Path(vin), Tab: tab, Sent: r.FormValue("sent") != "",
 		CanRequest:  r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
 		CanSeeCosts: r.Principal.Can(authz.ViewInvoices),
 		Filter: vehicles.Filter{
 			Work: r.FormValue("work"), CostOver: costOver,
 			From: scalar.NormaliseDay(r.FormValue("from")), To: scalar.NormaliseDay(r.FormValue("to")),
-			After: r.FormValue("after"),
+			Attached: tab == register.TabDocuments, After: r.FormValue("after"),
 		},
 	}
 	view.Card, err = p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, view.Filter)
@@ -74,7 +104,14 @@ func (p vehiclePages) card(r *ui.Request, vin string) (err error) {
 		return err
 	}
 	view.Pager, view.RepairPager = r.Pager("after", view.Timeline.Next), r.Pager("repairs", view.Activity.Repairs.Next)
-	return r.Render(http.StatusOK, ui.Page{Template: "portal-card", Title: i18n.Raw(view.Title()), Section: "home"}, view)
+	for _, order := range view.Activity.Repairs.Items {
+		if order.Stage != visits.Collected && order.Stage != visits.Cancelled {
+			view.Open = append(view.Open, describeRepair(r, order))
+		}
+	}
+	view.Cases = view.Activity.Cases
+	view.Tabs = register.VehicleTabs(view.Card, tab, len(view.Activity.Repairs.Items) > 0)
+	return r.Render(http.StatusOK, r.Page("portal-card", vehicleSection(r), i18n.Raw(view.Title())), view)
 }
 
 func (p vehiclePages) share(r *ui.Request, vin string) error {
@@ -86,7 +123,7 @@ func (p vehiclePages) share(r *ui.Request, vin string) error {
 	if err != nil {
 		return err
 	}
-	page := ui.Page{Template: "share", Title: i18n.M("share.scan"), Section: "home", URL: vehicles.Path(vin)}
+	page := ui.Page{Template: "share", Title: i18n.M("share.scan"), Section: vehicleSection(r), URL: vehicles.Path(vin)}
 	return r.Render(http.StatusOK, page, link)
 }
 
@@ -125,39 +162,4 @@ func (p vehiclePages) serveRequest(open requestOpener) ui.Handler {
 		}
 		return renderSingleForm(r, view, i18n.M("vehicle.vin", "vin", vin))
 	})
-}
-
-type repairView struct {
-	Order     *visits.Visit
-	Status    i18n.Message
-	Bill      visits.Bill // empty while the workshop is still preparing the estimate
-	CanDecide bool
-}
-
-func (p vehiclePages) repair(r *ui.Request) error {
-	order, err := p.SelfService.Repair(r.Context(), r.Principal, r.PathValue("id"))
-	if err != nil {
-		return err
-	}
-	view := repairView{
-		Order: order, Status: selfservice.DescribeProgress(order.Progress),
-		CanDecide: order.Stage == visits.AwaitingApproval && r.Principal.Can(authz.RequestService),
-	}
-	prepared := !slices.Contains([]visits.Stage{visits.Booked, visits.Diagnosing, visits.Cancelled}, order.Stage)
-	if view.CanDecide || prepared && r.Principal.Can(authz.ViewInvoices) {
-		view.Bill = order.Bill()
-	}
-	return r.Render(http.StatusOK, ui.Page{Template: "portal-repair", Title: i18n.M("portal.repair.title"), Section: "home"}, view)
-}
-
-func (p vehiclePages) decide(r *ui.Request) error {
-	id, decision := r.PathValue("id"), r.PostFormValue("decision")
-	revision, err := strconv.ParseInt(r.PostFormValue("revision"), 10, 64)
-	if err != nil || decision != "approve" && decision != "decline" {
-		return drafts.ErrInvalidForm
-	}
-	if err := p.SelfService.Decide(r.Context(), r.Principal, id, revision, decision == "approve"); err != nil {
-		return err
-	}
-	return r.Redirect(selfservice.RepairPath(id))
 }

@@ -97,10 +97,16 @@ func Flows(a *Area) platform.Feature {
 				ui.Handle("POST /webhooks", authz.ManageFlows, ui.Post(webhooksPage{pages: p})),
 			},
 		},
-		Portal: platform.Site{Routes: []ui.Route{
-			ui.Handle("GET /sharing", authz.UsePortal, ui.Show(sharingPage{p})),
-			ui.Handle("POST /sharing", authz.UsePortal, ui.Post(sharingPage{p})),
-		}},
+		Portal: platform.Site{
+			Tabs: []ui.MenuItem{{
+				Position: 50, Section: "settings",
+				Label: i18n.M("sharing.title"), URL: "/sharing", Permission: authz.UsePortal,
+			}},
+			Routes: []ui.Route{
+				ui.Handle("GET /sharing", authz.UsePortal, ui.Show(sharingPage{p})),
+				ui.Handle("POST /sharing", authz.UsePortal, ui.Post(sharingPage{p})),
+			},
+		},
 		Tasks: []jobs.Task{{Name: "flows", Every: time.Minute, Run: func(ctx context.Context) error {
 			return a.DB.Update(ctx, a.Handovers.RunSchedule)
 		}}},
@@ -129,10 +135,16 @@ func Consent(a *Area) platform.Feature {
 			ui.Handle("GET /profiles/{customer}/consent", authz.EditCustomers, ui.Show(page)),
 			ui.Handle("POST /profiles/{customer}/consent", authz.EditCustomers, ui.Post(page)),
 		}},
-		Portal: platform.Site{Routes: []ui.Route{
-			ui.Handle("GET /consent", authz.UsePortal, ui.Show(page)),
-			ui.Handle("POST /consent", authz.UsePortal, ui.Post(page)),
-		}},
+		Portal: platform.Site{
+			Tabs: []ui.MenuItem{{
+				Position: 40, Section: "settings",
+				Label: i18n.M("consent.title"), URL: "/consent", Permission: authz.UsePortal,
+			}},
+			Routes: []ui.Route{
+				ui.Handle("GET /consent", authz.UsePortal, ui.Show(page)),
+				ui.Handle("POST /consent", authz.UsePortal, ui.Post(page)),
+			},
+		},
 		Data: privacy.Data{
 			Personal:   []string{"consents"},
 			Unexported: map[string]string{"unmerged_consents": "it only lets staff undo a merge"},

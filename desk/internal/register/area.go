@@ -2,6 +2,7 @@ package register
 
 import (
 	"github.com/milepost-log/milepost/desk/internal/platform"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/register/imports"
@@ -21,6 +22,9 @@ type Area struct {
 	Recalls   *recalls.Service
 	Records   *recording.Service
 	Imports   *imports.Service
+
+	// OrdersOf returns a vehicle's repair orders, and nothing if the user may not see them. The workshop area sets it.
+	OrdersOf func(r *ui.Request, vin string) (VehicleOrders, error)
 }
 
 // New builds the services.

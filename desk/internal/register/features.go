@@ -80,8 +80,14 @@ func Clients(a *Area) platform.Feature {
 			Routes: append(clientPages{a}.routes(), teamPages{a}.routes()...),
 			Todos:  []ui.TodoSource{a.applicationTodos},
 		},
-		Portal: platform.Site{Routes: teamPages{a}.portalRoutes()},
-		Tasks:  []jobs.Task{{Name: "applications", Every: time.Minute, Run: a.Clients.ExpireApplications}},
+		Portal: platform.Site{
+			Tabs: []ui.MenuItem{{
+				Position: 20, Section: "settings",
+				Label: i18n.M("team.title"), URL: "/team", Permission: authz.ManageClient,
+			}},
+			Routes: teamPages{a}.portalRoutes(),
+		},
+		Tasks: []jobs.Task{{Name: "applications", Every: time.Minute, Run: a.Clients.ExpireApplications}},
 		Data: privacy.Data{
 			Personal: []string{"clients", "client_vehicles"},
 			Retained: map[string]string{

@@ -3,6 +3,7 @@ package register
 import (
 	"errors"
 	"net/http"
+	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
@@ -57,12 +58,15 @@ func (p recallPages) list(r *ui.Request, errs form.Errors) (err error) {
 		Campaigns, Notices ui.Table
 		Import             form.View
 		CanManage          bool
+		Matching           bool  // only notices with candidate vehicles are listed
+		Imported           int64 // number of notices that were just imported
 	}{
 		Import:    form.View{Spec: noticeForm, Values: r.PostForm, Errors: errs},
 		CanManage: r.Principal.Can(authz.ManageProducts) && r.HostIs("MFR"),
+		Matching:  r.FormValue("matching") != "", Imported: ui.WholeNumber(r.FormValue("imported")),
 	}
 	if view.Campaigns, err = campaignTable(r, p.Recalls); err == nil && view.CanManage {
-		view.Notices, err = p.noticeTable(r)
+		view.Notices, err = p.noticeTable(r, view.Matching)
 	}
 	if err != nil {
 		return err
@@ -71,8 +75,8 @@ func (p recallPages) list(r *ui.Request, errs form.Errors) (err error) {
 	return r.Render(ui.FormStatus(errs), page, view)
 }
 
-func (p recallPages) noticeTable(r *ui.Request) (ui.Table, error) {
-	page, err := p.Recalls.Pending(r.Context(), r.Principal, r.FormValue("notices"))
+func (p recallPages) noticeTable(r *ui.Request, matching bool) (ui.Table, error) {
+	page, err := p.Recalls.Pending(r.Context(), r.Principal, matching, r.FormValue("notices"))
 	table := ui.Table{Columns: ui.Columns("recall", "models", "state"), Pager: r.Pager("notices", page.Next)}
 	for _, n := range page.Items {
 		state := ui.Cell{Text: i18n.M("recall.candidates.none")}
@@ -89,8 +93,9 @@ func (p recallPages) noticeTable(r *ui.Request) (ui.Table, error) {
 
 func (p recallPages) importNotices(r *ui.Request) error {
 	file, err := readDataFile(r, noticeForm)
+	var count int
 	if err == nil {
-		err = p.Recalls.Import(r.Context(), r.Principal, r.PostFormValue("makes"), file)
+		count, err = p.Recalls.Import(r.Context(), r.Principal, r.PostFormValue("makes"), file)
 	}
 	if errs, ok := errors.AsType[form.Errors](err); ok {
 		return p.list(r, errs)
@@ -98,8 +103,10 @@ func (p recallPages) importNotices(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Redirect("/recalls")
+	return r.Redirect("/recalls?imported=" + strconv.Itoa(count))
 }
+
+var recallTones = map[string]string{"open": "warn", "notified": "info", "remedied": "good", "lifted": "none"}
 
 type recallView struct {
 	recalls.Campaign
@@ -120,8 +127,10 @@ func (p recallPages) show(r *ui.Request) error {
 		List: ui.Table{Columns: ui.Columns("vehicle", "state"), Pager: r.Pager("after", vins.Next)},
 	}
 	for _, vin := range vins.Items {
+		state := c.Vehicles[vin].State
 		view.List.Rows = append(view.List.Rows, []ui.Cell{
-			{Text: i18n.Raw(vin), URL: vehicles.Path(vin)}, {Text: vehicles.CodeLabel("recall.state", c.Vehicles[vin].State)},
+			{Text: i18n.Raw(vin), URL: vehicles.Path(vin)},
+			{Text: vehicles.CodeLabel("recall.state", state), Tone: recallTones[state]},
 		})
 	}
 	if c.Own && r.Principal.Can(authz.ManageProducts) {

@@ -103,7 +103,11 @@ func (p teamPages) render(r *ui.Request, errs form.Errors) (err error) {
 			{Name: "email", Kind: form.Email, Label: i18n.M("auth.email")},
 		}, teamAccessFields(r, kind, authz.Principal{})...),
 	}, errs)
-	return r.Render(ui.FormStatus(errs), ui.Page{Template: "team", Title: i18n.M("team.title"), URL: r.URL.Path}, view)
+	page := ui.Page{Template: "team", Title: i18n.M("team.title"), Section: "settings", URL: r.URL.Path}
+	if r.Principal.Role.IsStaff() {
+		page.Section = "customers"
+	}
+	return r.Render(ui.FormStatus(errs), page, view)
 }
 
 // change performs the action named in the "do" field. The value is a verb and an ID, such as "reset-12". A new

@@ -3,6 +3,7 @@ package register
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,9 +31,11 @@ type vehiclePages struct {
 }
 
 func (p vehiclePages) routes() []ui.Route {
-	return append(p.sharedRoutes(),
+	tabs := VehicleTabRoutes(authz.ViewVehicles, func(r *ui.Request, vin string, tab VehicleTab) error {
+		return p.renderCard(r, vin, tab, nil)
+	})
+	return append(slices.Concat(p.sharedRoutes(), tabs),
 		ui.Handle("GET /cars", authz.ViewVehicles, p.search),
-		ui.Handle("GET /cars/{vin}", authz.ViewVehicles, ui.WithVIN(p.card)),
 		ui.Handle("GET /cars/{vin}/sheet", authz.ViewVehicles, ui.WithVIN(p.sheet)),
 		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, ui.WithVIN(p.report)),
 		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, ui.WithVIN(p.share)),
@@ -110,24 +113,32 @@ type cardView struct {
 	Unavailable  *i18n.Error // why the history cannot be shown; the card then has only the desk's own data
 	ShareForm    form.View
 	Pager        ui.Pager
+	Tab          VehicleTab
+	Tabs         ui.Tabs
+	Orders       VehicleOrders
+	Forms        []recording.Definition // the records that this kind of member enters most often
+
+	// Examiner is true for members that judge a history rather than work on the vehicle. They see the evidence first.
+	Examiner bool
 
 	Checker, CanCheckIn, CanOpenCases, CanRegister, CanRecord bool
 }
 
-func (p vehiclePages) card(r *ui.Request, vin string) error { return p.renderCard(r, vin, nil) }
-
-func (p vehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Errors) (err error) {
+func (p vehiclePages) renderCard(r *ui.Request, vin string, tab VehicleTab, shareErrors form.Errors) (err error) {
 	view := cardView{
-		Path: vehicles.Path(vin), ShareForm: shareForm(vin, shareErrors), Checker: p.Checker,
+		Path: vehicles.Path(vin), Tab: tab, ShareForm: shareForm(vin, shareErrors), Checker: p.Checker,
+		Examiner:     !r.HostIs("DLR", "PTI", "FLT"),
 		CanCheckIn:   r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 		CanOpenCases: r.Principal.Can(authz.OpenCases),
 		CanRecord:    r.Principal.Can(recording.RecordReadings),
 		CanRegister:  r.Principal.Can(authz.EditCustomers),
+		Forms: slices.DeleteFunc(slices.Clone(p.Records.Daily(r.Context(), r.Principal)),
+			func(d recording.Definition) bool { return !d.Vehicle }),
 	}
 	costOver, _ := strconv.ParseInt(r.FormValue("cost"), 10, 32) // an invalid value disables the filter
 	card, cardErr := p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, vehicles.Filter{
 		Kind: r.FormValue("kind"), Author: r.FormValue("who"), Year: r.FormValue("year"),
-		CostOver: costOver, After: r.FormValue("after"),
+		CostOver: costOver, Attached: tab == TabDocuments, After: r.FormValue("after"),
 	})
 	if r.Principal.Can(authz.ViewCustomers) {
 		if view.Registration, err = p.Customers.OfVehicle(r.Context(), r.Principal, vin); err != nil {
@@ -144,7 +155,11 @@ func (p vehiclePages) renderCard(r *ui.Request, vin string, shareErrors form.Err
 	default:
 		return cardErr
 	}
-	page := ui.Page{Template: "card", Title: i18n.Raw(view.Title()), Section: "cars", URL: view.Path}
+	if view.Orders, err = p.OrdersOf(r, vin); err != nil {
+		return err
+	}
+	view.Tabs = VehicleTabs(view.Card, tab, len(view.Orders.Table.Rows) > 0)
+	page := ui.Page{Template: "card", Title: i18n.Raw(view.Title()), Section: "cars", URL: tab.Path(vin)}
 	return r.Render(ui.FormStatus(shareErrors), page, view)
 }
 
@@ -161,7 +176,7 @@ func shareForm(vin string, errs form.Errors) form.View {
 func (p vehiclePages) share(r *ui.Request, vin string) error {
 	link, err := p.Vehicles.Share(r.Context(), r.Principal, vin, r.PostForm["paper"])
 	if errs, ok := errors.AsType[form.Errors](err); ok {
-		return p.renderCard(r, vin, errs)
+		return p.renderCard(r, vin, TabAccess, errs)
 	}
 	if err != nil {
 		return err
@@ -176,9 +191,9 @@ func (p vehiclePages) revoke(r *ui.Request, vin string) error {
 		return err
 	}
 	if pending {
-		return r.RenderQueued("cars", vehicles.Path(vin))
+		return r.RenderQueued("cars", TabAccess.Path(vin))
 	}
-	return r.Redirect(vehicles.Path(vin) + "#readers")
+	return r.Redirect(TabAccess.Path(vin))
 }
 
 func (p vehiclePages) sheet(r *ui.Request, vin string) error {

@@ -30,7 +30,7 @@ func VehicleCells(r *ui.Request, v vehicles.Summary) []ui.Cell {
 		customer.Text = i18n.M("vehicle.sold")
 	}
 	if ShowsCustomers(r) {
-		cells = append(cells, ui.TextCell(v.Plate), customer)
+		cells = append(cells, ui.Cell{Plate: v.Plate}, customer)
 	}
 	return cells
 }
@@ -43,9 +43,9 @@ func vehicleTable(r *ui.Request, page store.Page[vehicles.Summary], sortable boo
 		table.Columns = r.SortableColumns("after", names...)
 	}
 	for _, v := range page.Items {
-		reading := ui.DateCell(v.Reading.At)
+		reading := ui.Cell{Numeric: true}
 		if v.Reading.Unit != "" {
-			reading.Detail = i18n.Distance(v.Reading.Value, v.Reading.Unit)
+			reading.Text, reading.Detail = i18n.Distance(v.Reading.Value, v.Reading.Unit), ui.DateCell(v.Reading.At).Text
 		}
 		table.Rows = append(table.Rows, append(VehicleCells(r, v), reading))
 	}

@@ -23,6 +23,7 @@ func New(below *register.Area) *Area {
 		ClientSigner: a.clientSigner,
 	}
 	a.Visits.HandleJobs(a.Jobs)
+	a.OrdersOf = a.vehicleOrders
 	return a
 }
 

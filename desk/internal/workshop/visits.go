@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -80,6 +81,9 @@ func (p visitPages) readTyped(r *ui.Request) (edit visits.Edit, err error) {
 
 // readEdit parses the form. If the user pressed a button that adds a line, it adds that line.
 func readEdit(r *ui.Request) visits.Edit {
+	for line := range visits.MaxLines {
+		r.ResolveAmounts("price" + strconv.Itoa(line))
+	}
 	edit := visits.ParseEdit(r.PostForm)
 	if campaign := r.PostForm.Get("recall"); campaign != "" {
 		for len(edit.Lines) > 0 && edit.Lines[len(edit.Lines)-1].Empty() {

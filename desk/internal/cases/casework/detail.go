@@ -5,7 +5,6 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
-	"github.com/milepost-log/milepost/verify/buyer/sketch"
 	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -21,8 +20,8 @@ type Detail struct {
 	Stages   []Stage
 	Next     *NextStep // nil if the case is closed
 	Entries  []Entry
-	Plot     *sketch.Plot // only for cases about mileage
-	Readings []Reading    // only for cases about mileage, newest first
+	Plot     *vehicles.Chart // only for cases about mileage
+	Readings []Reading       // only for cases about mileage, newest first
 }
 
 // Stage is one part of the progress bar.
@@ -101,7 +100,7 @@ func (c *caseFile) describe() *Detail {
 		}
 	}
 	if c.Kind == "dispute" || c.Kind == "correction" {
-		d.Plot, d.Readings = c.history.In(c.printer.Language).Plot, c.readings()
+		d.Plot, d.Readings = vehicles.NewChart(c.history.In(c.printer.Language).Plot), c.readings()
 	}
 	return d
 }

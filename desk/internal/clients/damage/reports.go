@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/media"
@@ -35,15 +36,16 @@ type Service struct {
 
 // Report is a client's description of damage to one vehicle.
 type Report struct {
-	ID          string
-	VIN         string
-	Client      int64
-	ClientName  string
-	CreatedAt   time.Time
-	Day         string // the day on which the damage occurred or was noticed
-	Description string
-	Waiting     bool // whether the report awaits the dealer's response
-	Closed      bool
+	ID                 string
+	VIN                string
+	VehicleName, Plate string // empty if unknown
+	Client             int64
+	ClientName         string
+	CreatedAt          time.Time
+	Day                string // the day on which the damage occurred or was noticed
+	Description        string
+	Waiting            bool // whether the report awaits the dealer's response
+	Closed             bool
 
 	Claim  *vehiclefacts.Claim // nil until the dealer has filed a claim
 	claims []vehiclefacts.Claim
@@ -80,8 +82,9 @@ func (s *Service) scanner(tx *store.Tx) func(store.Row) (Report, error) {
 		if err != nil {
 			return r, err
 		}
-		r.claims, r.Claim = facts.Claims, findClaim(facts.Claims, claim)
-		return r, nil
+		r.claims, r.Claim, r.VehicleName = facts.Claims, findClaim(facts.Claims, claim), facts.Name()
+		r.Plate, err = customers.PlateOf(tx, r.VIN, r.Client)
+		return r, err
 	}
 }
 

@@ -24,6 +24,7 @@ type Report struct {
 
 	Total                         Totals
 	Models, Components, Workshops Groups
+	Months                        map[Month]*Spending // only months with work
 
 	Vehicles   []*Vehicle
 	Work       []Work     // filled in only if Filter.ListWork is set
@@ -35,6 +36,36 @@ type Report struct {
 	Overdue int // number of alerts in Due that are overdue
 	Unread  int // number of vehicles whose history is not available
 	Unclear int // number of vehicles whose records do not show whether a service is due
+}
+
+// Month counts the calendar months since the year 0, in the report's time zone.
+type Month int
+
+// MonthOf returns the month of a time, in the time's own zone.
+func MonthOf(t time.Time) Month {
+	year, month, _ := t.Date()
+	return Month(year*12 + int(month) - 1)
+}
+
+// Start returns the month's first day, in UTC.
+func (m Month) Start() time.Time {
+	return time.Date(int(m/12), time.Month(m%12+1), 1, 0, 0, 0, 0, time.UTC)
+}
+
+// Spending divides the cost of a period between repairs and the other visits.
+type Spending struct{ Maintenance, Repairs Costs }
+
+func (r *Report) costsOf(visit *vehiclefacts.Visit) *Costs {
+	month := MonthOf(visit.At.In(r.To.Location()))
+	spending := r.Months[month]
+	if spending == nil {
+		spending = new(Spending)
+		r.Months[month] = spending
+	}
+	if visit.Repair {
+		return &spending.Repairs
+	}
+	return &spending.Maintenance
 }
 
 // Choices holds the values by which the whole fleet can be filtered.
@@ -71,6 +102,7 @@ func selects(filter, value string) bool { return filter == "" || filter == value
 
 func (r *Report) build(fleet []*Vehicle) {
 	r.Models, r.Components, r.Workshops = Groups{}, Groups{}, Groups{}
+	r.Months = map[Month]*Spending{}
 	r.Choices = Choices{Models: map[string]bool{}, Depots: map[string]bool{}, Workshops: map[string]bool{}}
 	for _, v := range fleet {
 		model := v.Name()
@@ -127,7 +159,7 @@ func (r *Report) addTotals(v *Vehicle) {
 			r.Choices.Workshops[visit.Workshop] = true
 			continue
 		}
-		workshop := r.Workshops.of(visit.Workshop)
+		workshop, month := r.Workshops.of(visit.Workshop), r.costsOf(visit)
 		for _, line := range visit.Lines {
 			if !r.Priced {
 				line = vehiclefacts.Line{Work: line.Work}
@@ -138,6 +170,7 @@ func (r *Report) addTotals(v *Vehicle) {
 			}
 			v.Totals.addLine(&work)
 			workshop.addLine(&work)
+			month.add(work.Cost)
 			r.Components.of(line.Work).addLine(&work)
 		}
 	}

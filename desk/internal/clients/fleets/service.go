@@ -29,6 +29,7 @@ type Service struct {
 type Vehicle struct {
 	*vehiclefacts.Facts
 	Label  string // the company's name for the vehicle; defaults to the number plate or VIN
+	Plate  string
 	Depot  string
 	Unread bool // true if the desk has not been able to read the vehicle's history
 	Totals Totals
@@ -73,24 +74,43 @@ func (s *Service) Report(ctx context.Context, by authz.Principal, filter Filter)
 	})
 }
 
+// Due lists what is due for the vehicles of any client, most urgent first. The zone determines today's date.
+func (s *Service) Due(ctx context.Context, by authz.Principal, zone *time.Location) ([]Alert, error) {
+	if err := by.Require(authz.UsePortal); err != nil {
+		return nil, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) ([]Alert, error) {
+		fleet, err := s.load(tx, by)
+		if err != nil {
+			return nil, err
+		}
+		report := Report{Now: tx.Now().In(zone)}
+		for _, v := range fleet {
+			report.addAlerts(v)
+		}
+		slices.SortStableFunc(report.Due, byUrgency)
+		return report.Due, nil
+	})
+}
+
 func (s *Service) load(tx *store.Tx, by authz.Principal) ([]*Vehicle, error) {
 	fleet, err := store.All(tx, func(row store.Row) (_ *Vehicle, err error) {
 		var v Vehicle
 		var vin string
 		var version int64
-		if err := row.Scan(&vin, &version, &v.Label, &v.Depot); err != nil {
+		if err := row.Scan(&vin, &version, &v.Label, &v.Plate, &v.Depot); err != nil {
 			return nil, err
 		}
 		v.Unread, v.ownedFrom = version == 0, by.OwnedFrom[vin]
 		v.Facts, err = s.Facts.Load(tx, vin, version)
 		return &v, err
 	}, `SELECT c.vin, coalesce(f.version, 0), coalesce(nullif(l.label, ''), nullif(r.plate, ''), c.vin),
-			coalesce(l.depot, '')
+			coalesce(r.plate, ''), coalesce(l.depot, '')
 		FROM client_vehicles c
 		LEFT JOIN vehicle_facts f ON f.vin = c.vin
 		LEFT JOIN fleet_labels l ON l.vin = c.vin
 		LEFT JOIN vehicles v ON v.vin = c.vin
-		LEFT JOIN registrations r ON r.vehicle = v.id
+		LEFT JOIN registrations r ON r.vehicle = v.id AND (c.observed > 0 OR r.customer = c.customer)
 		WHERE c.customer = ?`, by.Client)
 	fleet = slices.DeleteFunc(fleet, func(v *Vehicle) bool { return v.SoldSince(by.Vehicles[v.VIN]) })
 	slices.SortFunc(fleet, func(a, b *Vehicle) int {

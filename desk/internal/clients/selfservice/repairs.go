@@ -22,6 +22,8 @@ import (
 // maxBookings limits the open bookings of one vehicle.
 const maxBookings = 3
 
+const openRepairsPerPage = 6
+
 // RepairPath returns the URL path of a repair order on the portal.
 func RepairPath(id string) string { return "/repairs/" + id }
 
@@ -54,6 +56,43 @@ func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after s
 		return err
 	})
 	return activity, err
+}
+
+// OpenRepair is a repair order that is booked, in progress or ready for collection.
+type OpenRepair struct {
+	Order *visits.Visit
+	Plate string
+	Name  string // make and model; empty if unknown
+}
+
+// OpenRepairs returns a page of the open repair orders of all the user's vehicles. Estimates that await approval come
+// first.
+func (s *Service) OpenRepairs(ctx context.Context, by authz.Principal, after string) (store.Page[OpenRepair], error) {
+	if err := by.Require(authz.UsePortal); err != nil {
+		return store.Page[OpenRepair]{}, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[OpenRepair], error) {
+		scan := func(row store.Row) (repair OpenRepair, err error) {
+			repair.Order = new(visits.Visit)
+			err = row.Scan(&repair.Order.ID, &repair.Plate, &repair.Name)
+			return repair, err
+		}
+		page, err := store.List(tx, scan, store.Query{
+			Select: "o.id, coalesce(r.plate, ''), coalesce(v.name, '')",
+			From: `visits AS o INDEXED BY visits_open CROSS JOIN client_vehicles AS owned ON owned.vin = o.vehicle
+				LEFT JOIN vehicles AS v ON v.vin = o.vehicle
+				LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = owned.customer`,
+			Where: `(state = 'open' OR stage IN ('booked', 'ready')) AND stage NOT IN ('', 'collected', 'cancelled')
+				AND owned.customer = ? AND o.created_at >= owned_from AND coalesce(v.owner_changed_at, 0) <= owned.since
+				AND (observed > 0 OR owned.customer IN (o.customer, booked_by))`, // see requiredCustomer
+			Args: []any{by.Client}, Key: []string{"(stage <> 'awaiting_approval')", "o.id"},
+			After: after, Limit: openRepairsPerPage,
+		})
+		for i := 0; err == nil && i < len(page.Items); i++ {
+			page.Items[i].Order, err = visits.Find(tx, page.Items[i].Order.ID)
+		}
+		return page, err
+	})
 }
 
 // Booking returns the form that books a service.

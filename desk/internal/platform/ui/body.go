@@ -103,6 +103,7 @@ func (r *Request) ReadForm() (form.Submission, error) {
 	if err := r.ParseForm(); err != nil {
 		return form.Submission{}, bodyError(err)
 	}
+	r.ResolveAmounts(r.PostForm["money"]...)
 	submission.Values = r.PostForm
 	return submission, nil
 }

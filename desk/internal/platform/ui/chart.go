@@ -50,7 +50,7 @@ func DayPoint(day time.Time, values ...ChartValue) ChartPoint {
 type monthName time.Time
 
 func (m monthName) Format(l locale.Language) string {
-	return strings.Fields(l.T("date.short_months"))[time.Time(m).Month()-1]
+	return strings.Fields(locale.Message{ID: "date.short_months"}.Format(l))[time.Time(m).Month()-1]
 }
 
 // Table returns the chart's data.

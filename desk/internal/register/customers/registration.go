@@ -66,6 +66,13 @@ func (s *Service) OfVehicle(ctx context.Context, by authz.Principal, vin string)
 	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (Registration, error) { return registrationOf(tx, vin) })
 }
 
+// PlateOf returns a vehicle's number plate if the vehicle is registered to the customer, and otherwise "". A plate that
+// was entered for anyone else could be a later owner's.
+func PlateOf(tx *store.Tx, vin string, customer int64) (string, error) {
+	return store.Value[string](tx, `SELECT coalesce((SELECT plate FROM registrations
+		JOIN vehicles ON vehicles.id = vehicle WHERE vin = ? AND customer = ?), '')`, vin, customer)
+}
+
 func registrationOf(tx *store.Tx, vin string) (r Registration, err error) {
 	var customer int64
 	var current bool

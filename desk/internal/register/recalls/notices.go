@@ -15,20 +15,21 @@ import (
 )
 
 // Import reads an NHTSA flat file and stores the recalls for a comma-separated list of makes. It replaces earlier
-// notices with the same numbers. Invalid input is reported as form.Errors for the "makes" or "file" field.
-func (s *Service) Import(ctx context.Context, by authz.Principal, makes string, file []byte) error {
+// notices with the same numbers, and returns how many it stored. Invalid input is reported as form.Errors for the
+// "makes" or "file" field.
+func (s *Service) Import(ctx context.Context, by authz.Principal, makes string, file []byte) (int, error) {
 	if !by.Can(authz.ManageProducts) || !slices.Contains(s.log.Host(ctx).Kinds, "MFR") {
-		return authz.ErrForbidden
+		return 0, authz.ErrForbidden
 	}
 	const maxMakes = 32
 	notices, err := readNHTSA(file, strings.SplitN(makes, ",", maxMakes))
 	if err != nil {
-		return form.Errors{"file": i18n.M("import.unreadable", "reason", err.Error(), "code", fault.Code(err))}
+		return 0, form.Errors{"file": i18n.M("import.unreadable", "reason", err.Error(), "code", fault.Code(err))}
 	}
 	if len(notices) == 0 {
-		return form.Errors{"makes": i18n.M("recall.import.empty")}
+		return 0, form.Errors{"makes": i18n.M("recall.import.empty")}
 	}
-	return s.db.Update(ctx, func(tx *store.Tx) error {
+	return len(notices), s.db.Update(ctx, func(tx *store.Tx) error {
 		for number, notice := range notices {
 			err := tx.Exec(`INSERT OR REPLACE INTO recall_notices (number, notice) VALUES (?, ?)`, number, store.JSON(notice))
 			if err != nil {
@@ -62,8 +63,10 @@ type PendingNotice struct {
 	HasCandidates bool
 }
 
-// Pending returns a page of the unpublished notices, highest number first.
-func (s *Service) Pending(ctx context.Context, by authz.Principal, after string) (store.Page[PendingNotice], error) {
+// Pending returns a page of the unpublished notices, highest number first. It can omit those without candidates.
+func (s *Service) Pending(
+	ctx context.Context, by authz.Principal, onlyMatching bool, after string,
+) (store.Page[PendingNotice], error) {
 	if err := by.Require(authz.ManageProducts); err != nil {
 		return store.Page[PendingNotice]{}, err
 	}
@@ -71,11 +74,15 @@ func (s *Service) Pending(ctx context.Context, by authz.Principal, after string)
 		err = row.Scan(store.JSON(&n.Recall), &n.HasCandidates)
 		return n, err
 	}
+	const hasCandidates = "EXISTS (SELECT 1 FROM " + matching + ")"
+	condition := "n.number NOT IN (SELECT number FROM campaigns)"
+	if onlyMatching {
+		condition += " AND " + hasCandidates
+	}
 	return store.Read(ctx, s.db, func(tx *store.Tx) (store.Page[PendingNotice], error) {
 		return store.List(tx, scan, store.Query{
-			Select: "n.notice, EXISTS (SELECT 1 FROM " + matching + ")", From: "recall_notices n",
-			Where: "n.number NOT IN (SELECT number FROM campaigns)",
-			Key:   []string{"n.number"}, Descending: true, After: after,
+			Select: "n.notice, " + hasCandidates, From: "recall_notices n", Where: condition,
+			Key: []string{"n.number"}, Descending: true, After: after,
 		})
 	})
 }

@@ -230,5 +230,5 @@ func (c *composer) records() (all []*record.Record) {
 func (c *composer) option(r *record.Record) form.Option {
 	leaf := verify.Hex(r.Hash)
 	return form.Option{Value: leaf, Label: i18n.M("record.option", "entry", vehicles.Title(r), "time", r.EventTime,
-		"author", c.service.Log.Member(c.ctx, r.Author).LegalName, "hash", record.ShortHash(leaf))}
+		"author", c.service.Log.Member(c.ctx, r.Author).LegalName)}
 }

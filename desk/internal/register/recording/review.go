@@ -61,7 +61,7 @@ func (c *composer) review(change submit.Change) (*Review, error) {
 	input.Set(reviewField, review.token)
 
 	spec := form.Spec{
-		Name: c.spec.Name, Submit: i18n.M("record.sign"), Footnote: i18n.M("record.count", "count", len(c.entries)),
+		Name: c.spec.Name, Submit: i18n.M("record.sign"), Footnote: i18n.M("record.final"),
 	}
 	for _, code := range codes {
 		spec.Facts = append(spec.Facts, form.Fact{Tone: "warn", Text: warnings[code]})

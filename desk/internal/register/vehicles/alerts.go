@@ -53,33 +53,45 @@ func alertsBesideVerdict(history *readmodel.History, lang i18n.Language) []form.
 // total distance, which the history may not show yet. Pass 0 to use only the history.
 func DueServices(history *readmodel.History, km int64) (facts []form.Fact) {
 	for _, service := range history.Meaning.Answers.Outstanding(km) {
-		fact, limit := form.Fact{Tone: "warn"}, ServiceLimit(history, service)
-		switch {
-		case service.State == answers.Overdue:
-			fact.Text = i18n.M("alert.service_overdue", "limit", limit)
-		case service.State == answers.Due:
-			fact.Text = i18n.M("alert.service_due", "limit", limit)
-		case service.Soon:
-			fact.Text = i18n.M("alert.service_soon", "limit", limit)
-		case service.State == answers.Unclear:
-			fact.Tone, fact.Text = "none", i18n.M("alert.service_unclear", "limit", limit)
-		default:
-			continue
+		if fact, listed := describeService(history, service); listed {
+			facts = append(facts, fact)
 		}
-		if fact.Detail = i18n.M("alert.advised"); service.Plan != "" {
-			fact.Detail = i18n.M("alert.operations", "operations", service.Operations)
-		}
-		facts = append(facts, fact)
 	}
 	return facts
 }
 
-// ServiceLimit states when a service is due, with its distance as the vehicle's odometer will show it.
+// describeService returns false for a service that is far off.
+func describeService(history *readmodel.History, service answers.OpenService) (form.Fact, bool) {
+	fact, limit := form.Fact{Tone: "warn"}, ServiceLimit(history, service)
+	switch {
+	case service.State == answers.Overdue:
+		fact.Text = i18n.M("alert.service_overdue", "limit", limit)
+	case service.State == answers.Due:
+		fact.Text = i18n.M("alert.service_due", "limit", limit)
+	case service.Soon:
+		fact.Text = i18n.M("alert.service_soon", "limit", limit)
+	case service.State == answers.Unclear:
+		fact.Tone, fact.Text = "none", i18n.M("alert.service_unclear", "limit", limit)
+	default:
+		return form.Fact{}, false
+	}
+	if fact.Detail = i18n.M("alert.advised"); service.Plan != "" {
+		fact.Detail = i18n.M("alert.operations", "operations", service.Operations)
+	}
+	return fact, true
+}
+
+// ServiceLimit states when a service is due, with its distance as the vehicle's odometer will show it. A
+// distance that was reached before the odometer was replaced is marked as a total.
 func ServiceLimit(history *readmodel.History, service answers.OpenService) i18n.Message {
 	if history.Last == nil {
 		return ServiceLimitIn("KMT", service)
 	}
-	return ServiceLimitIn(history.OdometerUnit(), service)
+	limit := ServiceLimitIn(history.OdometerUnit(), service)
+	if service.KM > 0 && service.OdometerKM == service.KM && earlierDistance(history) > 0 {
+		return i18n.M("alert.limit_total", "limit", limit)
+	}
+	return limit
 }
 
 // ServiceLimitIn is like ServiceLimit for an odometer with the given unit.
@@ -94,7 +106,7 @@ func ServiceLimitIn(unit string, service answers.OpenService) i18n.Message {
 // the same meaning as for DueServices.
 func Warranties(history *readmodel.History, km int64) (facts []form.Fact) {
 	for _, cover := range history.Meaning.Answers.Covers {
-		fact := form.Fact{Tone: "warn", Detail: i18n.Value(CodeLabels("component", cover.Groups))}
+		fact := form.Fact{Tone: "warn", Detail: i18n.M("vehicle.covered", "groups", CodeLabels("component", cover.Groups))}
 		limit := i18n.Distance(cover.LimitKM, "KMT")
 		switch {
 		case cover.State == answers.CoverExpired:

@@ -12,22 +12,29 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
-	"github.com/milepost-log/milepost/verify/buyer/sketch"
+	"github.com/milepost-log/milepost/verify/judge"
 )
 
 // Card is the overview of a vehicle, limited to what one user may see.
 type Card struct {
 	VIN       string
 	Name      string
+	Plate     string // set only for a portal user; staff get it with the customer
+	Mileage   Tile   // the latest reading; zero if there is none
 	Verdict   form.Fact
+	Status    form.Fact   // the verdict in a few words
+	Doubt     string      // the reason for a verdict other than Yes, in the user's language
 	Evidence  string      // extent of the evidence for the verdict, in the user's language
 	Notes     []string    // old findings that no longer affect the verdict, in the user's language
 	Alerts    []form.Fact // theft, write-offs, damage and doubts about the latest reading
-	Reminders []form.Fact // due services and software updates
+	Advice    []string    // what a buyer should do about a doubtful mileage, in the user's language
+	Chart     *Chart      // nil if there is too little to draw
+	Due       []Tile      // the inspection, services and software updates, most urgent first
+	Covers    []Tile      // the warranties that are in force
+	Terms     []form.Fact // every warranty, with the reason if it is not in force
 	Recalls   []readmodel.Recall
-	Advice    []string // what to do about a doubtful mileage, in the user's language
-	Plot      *sketch.Plot
-	Tiles     []Tile
+	Campaigns Tile // the number of open recalls
+	Software  []form.Fact
 	Scan      []Tile // the latest diagnostic values
 	Cases     []CaseLink
 	Readers   Readers
@@ -42,6 +49,17 @@ func (c *Card) Title() string { return cmp.Or(c.Name, c.VIN) }
 type Tile struct {
 	Label, Value, Detail i18n.Message
 	Tone                 string // warn or bad if it needs attention
+}
+
+// Urgency returns a word for the tile's tone, or nothing if the tile needs no attention.
+func (t Tile) Urgency() i18n.Message {
+	switch t.Tone {
+	case "bad":
+		return i18n.M("vehicle.due.now")
+	case "warn":
+		return i18n.M("vehicle.due.soon")
+	}
+	return i18n.Message{}
 }
 
 // CaseLink refers to an open or closed case about the vehicle.
@@ -60,16 +78,23 @@ func (s *Service) Card(
 		return nil, err
 	}
 	card := &Card{
-		VIN: vin, Name: history.Name, Verdict: Verdict(history, lang), Plot: history.In(lang).Plot,
-		Tiles: tiles(history), Readers: s.readers(ctx, by, history),
-		CanShare:  by.Can(authz.ShareVehicles) && s.shareable(vin),
-		Alerts:    alertsBesideVerdict(history, lang),
-		Reminders: slices.Concat(DueServices(history, 0), Software(history)),
-		Scan:      diagnostics(history),
-		Recalls:   s.cfg.Model.DescribeRecalls(ctx, history),
+		VIN: vin, Name: history.Name, Mileage: lastMileage(history), Chart: NewChart(history.In(lang).Plot),
+		Verdict: Verdict(history, lang), Status: ShortVerdict(""), Alerts: alertsBesideVerdict(history, lang),
+		Due: agenda(history), Covers: covers(history), Terms: Warranties(history, 0), Campaigns: openRecalls(history),
+		Readers: s.readers(ctx, by, history), CanShare: by.Can(authz.ShareVehicles) && s.shareable(vin),
+		Software: Software(history),
+		Scan:     diagnostics(history),
+		Recalls:  s.cfg.Model.DescribeRecalls(ctx, history),
 	}
 	if verdict := history.In(lang).Verdict; verdict != nil {
 		card.addFindings(verdict)
+	}
+	if inspection := history.Meaning.Answers.Inspection; inspection != nil && inspection.Failed != "" {
+		failed := form.Fact{Tone: "bad", Text: i18n.M("alert.inspection_failed", "day", day(inspection.Failed))}
+		card.Alerts = append([]form.Fact{failed}, card.Alerts...)
+	}
+	if card.Plate, err = s.OwnPlate(ctx, by, vin); err != nil {
+		return nil, err
 	}
 	for _, status := range slices.Backward(history.Meaning.Cases) {
 		if by.Can(authz.ViewCases) && status.Kind != "recall" {
@@ -84,8 +109,9 @@ func (s *Service) Card(
 }
 
 func (c *Card) addFindings(verdict *buyer.Answer) {
+	c.Status = ShortVerdict(verdict.State)
 	if verdict.State != buyer.Yes {
-		c.Advice = verdict.Do
+		c.Doubt, c.Advice = verdict.Rest(), verdict.Do
 	}
 	for _, note := range verdict.Notes {
 		c.Notes = append(c.Notes, note.Sentence)
@@ -126,26 +152,71 @@ func Verdict(history *readmodel.History, lang i18n.Language) form.Fact {
 	return fact
 }
 
-func tiles(history *readmodel.History) (all []Tile) {
-	if last := history.Last; last != nil {
-		all = append(all, Tile{
-			Label: i18n.M("vehicle.last_mileage"), Value: i18n.Distance(last.Value, last.Unit),
-			Detail: day(last.At.Format(time.DateOnly)),
-		})
+// lastMileage gives the total distance too if the odometer has been replaced.
+func lastMileage(history *readmodel.History) Tile {
+	last := history.Last
+	if last == nil {
+		return Tile{}
 	}
-	all = append(all, Due(history, 0)...)
+	date := day(last.At.Format(time.DateOnly))
+	tile := Tile{Label: i18n.M("vehicle.last_mileage"), Value: i18n.Distance(last.Value, last.Unit), Detail: date}
+	if earlier := earlierDistance(history); earlier > 0 {
+		total := i18n.Distance(last.Value+judge.In(last.Unit, earlier), last.Unit)
+		tile.Detail = i18n.M("vehicle.mileage.total", "day", date, "total", total)
+	}
+	return tile
+}
+
+// earlierDistance returns the distance in millimetres that the current odometer does not show.
+func earlierDistance(history *readmodel.History) int64 {
+	for _, r := range slices.Backward(history.Readings()) {
+		if r.Status == judge.Judged {
+			return r.Offset()
+		}
+	}
+	return 0
+}
+
+// agenda lists what is due, most urgent first. The next service is listed even if it is far off.
+func agenda(history *readmodel.History) (items []Tile) {
+	for _, service := range history.Meaning.Answers.Outstanding(0) {
+		if fact, listed := describeService(history, service); listed {
+			item := Tile{Label: fact.Text, Detail: fact.Detail, Tone: fact.Tone}
+			if service.Reached() {
+				item.Tone = "bad"
+			}
+			items = append(items, item)
+		}
+	}
+	if len(items) == 0 {
+		items = nextService(history, 0)
+	}
+	items = append(items, inspectionStatus(history)...)
+	for _, update := range Software(history) {
+		if update.Tone == "warn" {
+			items = append(items, Tile{Label: update.Text, Tone: "warn"})
+		}
+	}
+	urgency := map[string]int{"bad": 2, "warn": 1}
+	slices.SortStableFunc(items, func(a, b Tile) int { return urgency[b.Tone] - urgency[a.Tone] })
+	return items
+}
+
+func covers(history *readmodel.History) (tiles []Tile) {
 	for _, cover := range history.Covers() {
-		all = append(all, Tile{
-			Label: i18n.M("vehicle.warranty"), Value: CodeLabel("component", cover.Coverage), Detail: CoverLimit(cover),
-		})
+		tiles = append(tiles, Tile{Label: Capitalised(CodeLabel("component", cover.Coverage)), Value: CoverLimit(cover)})
 	}
+	return tiles
+}
+
+func openRecalls(history *readmodel.History) Tile {
 	recalls := Tile{Label: i18n.M("vehicle.recalls"), Value: i18n.M("vehicle.recalls.none")}
 	if count := len(history.Recalls); count > 0 {
 		recalls.Value, recalls.Detail, recalls.Tone = i18n.Value(count), i18n.Value(history.Recalls), "warn"
 	} else if !history.Complete() {
 		recalls.Value = i18n.M("vehicle.recalls.unknown")
 	}
-	return append(all, recalls)
+	return recalls
 }
 
 // CoverLimit states when a warranty ends.
@@ -171,7 +242,11 @@ func day(date string) i18n.Message { return i18n.Value(i18n.Day(date)) }
 
 // Due returns tiles for the next service and the inspection status. A tile is omitted if the history has no data for
 // it. The argument km has the same meaning as for DueServices.
-func Due(history *readmodel.History, km int64) (due []Tile) {
+func Due(history *readmodel.History, km int64) []Tile {
+	return append(nextService(history, km), inspectionStatus(history)...)
+}
+
+func nextService(history *readmodel.History, km int64) (due []Tile) {
 	if services := history.Meaning.Answers.Outstanding(km); len(services) > 0 {
 		tile := Tile{Label: i18n.M("vehicle.next_service"), Value: ServiceLimit(history, services[0])}
 		if services[0].Soon {
@@ -179,6 +254,10 @@ func Due(history *readmodel.History, km int64) (due []Tile) {
 		}
 		due = append(due, tile)
 	}
+	return due
+}
+
+func inspectionStatus(history *readmodel.History) (due []Tile) {
 	switch inspection := history.Meaning.Answers.Inspection; {
 	case inspection == nil:
 	case inspection.Failed != "":

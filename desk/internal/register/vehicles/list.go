@@ -81,22 +81,24 @@ func find(tx *store.Tx, by authz.Principal, query, after string) (store.Page[Sum
 }
 
 // listAssigned lists the vehicles that are assigned to a customer. It shows and searches only the VIN, make and
-// model. Other details could belong to a new owner, because the read model may not know of a recent sale yet.
+// model, and the plate as in customers.PlateOf. Other details could belong to a new owner, because the read model may not
+// know of a recent sale yet.
 func listAssigned(tx *store.Tx, by authz.Principal, query, after string) (store.Page[Summary], error) {
 	assignedAt := map[string]int64{}
 	for vin, at := range by.Vehicles {
 		assignedAt[vin] = max(0, at.UnixMilli())
 	}
 	scan := func(row store.Row) (s Summary, err error) {
-		err = row.Scan(&s.VIN, &s.Name)
+		err = row.Scan(&s.VIN, &s.Name, &s.Plate)
 		return s, err
 	}
 	return store.List(tx, scan, store.Query{
-		Select: "assigned.key, coalesce(v.name, '')",
-		From:   "json_each(?) AS assigned LEFT JOIN vehicles AS v ON v.vin = assigned.key",
-		Where: `coalesce(v.owner_changed_at, 0) <= assigned.value
-			AND (instr(lower(assigned.key), ?) OR instr(lower(v.name), lower(?)))`,
-		Args:  []any{store.JSON(&assignedAt), search.Normalise(query), query},
+		Select: "assigned.key, coalesce(v.name, ''), coalesce(r.plate, '')",
+		From: `json_each(?1) AS assigned LEFT JOIN vehicles AS v ON v.vin = assigned.key
+			LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = ?2`,
+		Where: `coalesce(v.owner_changed_at, 0) <= assigned.value AND (instr(lower(assigned.key), ?3)
+			OR instr(lower(replace(replace(r.plate, '-', ''), ' ', '')), ?3) OR instr(lower(v.name), lower(?4)))`,
+		Args:  []any{store.JSON(&assignedAt), by.Client, search.Normalise(query), query},
 		Key:   []string{"assigned.key"},
 		After: after,
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
@@ -26,6 +27,14 @@ var (
 // OwnedHistory returns the current history of one of a portal user's vehicles, or ErrSold or ErrUnknown.
 func (s *Service) OwnedHistory(ctx context.Context, by authz.Principal, vin string) (*readmodel.History, error) {
 	return s.open(ctx, by, vin, s.cfg.Model.History)
+}
+
+// OwnPlate returns the number plate for a portal user, and "" for staff.
+func (s *Service) OwnPlate(ctx context.Context, by authz.Principal, vin string) (string, error) {
+	if by.Client == 0 {
+		return "", nil
+	}
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (string, error) { return customers.PlateOf(tx, vin, by.Client) })
 }
 
 // OwnedFrom returns the start of the user's ownership. Personal data from before that time belongs to a previous
@@ -110,7 +119,7 @@ func workTypes(events []Event) (options []form.Option) {
 	}
 	slices.Sort(types)
 	for _, code := range slices.Compact(types) {
-		options = append(options, form.Option{Value: code, Label: CodeLabel("component", code)})
+		options = append(options, form.Option{Value: code, Label: Capitalised(CodeLabel("component", code))})
 	}
 	return options
 }

@@ -88,6 +88,15 @@ func (t title) Format(l locale.Language) string {
 	return locale.Capitalise(t.record.Describe(string(l)).Title)
 }
 
+// Capitalised returns a message that begins with a capital letter, for a code's label that stands alone.
+func Capitalised(message i18n.Message) i18n.Message { return i18n.Value(capitalised{message}) }
+
+type capitalised struct{ message i18n.Message }
+
+func (c capitalised) Format(l locale.Language) string {
+	return locale.Capitalise(i18n.NewPrinter(l, nil).Text(c.message))
+}
+
 // CodeLabels applies CodeLabel to each code.
 func CodeLabels(prefix string, codes []string) (labels []i18n.Message) {
 	for _, code := range codes {

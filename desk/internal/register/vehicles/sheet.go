@@ -1,7 +1,6 @@
 package vehicles
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -10,8 +9,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
-	"github.com/milepost-log/milepost/internal/locale"
-	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -77,13 +74,9 @@ func (e *Event) shortenMarks(uncounted map[string]string, printer *i18n.Printer)
 // summariseWork puts the work of a visit before its title, and replaces its mileage with the corrected mileage on
 // arrival.
 func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer) {
-	var work []string
 	for _, r := range e.disclosed() {
 		if r.Type != rectype.ServiceVisit {
 			continue
-		}
-		for _, line := range recbody.LinesOf(r.Body) {
-			work = append(work, cmp.Or(line.Correction, line.OpCode, printer.Text(CodeLabel("component", line.WorkType))))
 		}
 		for _, judged := range history.Meaning.Judgement.Readings {
 			if judged.Hash == r.Body.Get("reading_in").Str && judged.Effective.Unit != "" {
@@ -91,5 +84,6 @@ func (e *Event) summariseWork(history *readmodel.History, printer *i18n.Printer)
 			}
 		}
 	}
-	e.What = printer.Language.Remarked(locale.List(work...), e.What)
+	e.summarise(printer)
+	e.What = printer.Language.Remarked(e.Work, e.What)
 }

@@ -1,6 +1,7 @@
 package vehicles
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -13,6 +14,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -27,6 +31,7 @@ type Filter struct {
 	Work     string // work type of a line
 	From, To string // first and last day, in the form 2026-01-02
 	CostOver int64  // in whole units of currency
+	Attached bool   // only events with a document that the user may open
 	After    string // Timeline.Next of the previous page
 }
 
@@ -34,13 +39,31 @@ type Filter struct {
 type Timeline struct {
 	store.Page[Event]
 	Total, Matching int
+	HasDocuments    bool          // any event, whether it matches or not, has a document that the user may open
 	Filters         []form.Field  // the filters that apply to this history, with their current values
 	WorkTypes       []form.Option // the values of Filter.Work that occur
+}
+
+// recentEvents is the number of events on a vehicle's overview.
+const recentEvents = 6
+
+// Recent returns the latest events. A visit whose work is named has no details.
+func (t Timeline) Recent() []Event {
+	recent := slices.Clone(t.Items[:min(len(t.Items), recentEvents)])
+	for i := range recent {
+		if recent[i].Work != "" && !recent[i].Inspected {
+			recent[i].Details = nil
+		}
+	}
+	return recent
 }
 
 // Event is a visit, a reading or another entry in a vehicle's history.
 type Event struct {
 	buyer.Event
+	Work       string // the jobs of a visit, in the user's language
+	Inspected  bool   // the event includes an inspection
+	Failed     bool   // the vehicle failed that inspection
 	Documents  []Document
 	Cost       scalar.Amount // zero if unknown, hidden from the user, or in several currencies
 	CostErased bool
@@ -73,7 +96,13 @@ func (s *Service) timeline(
 		}
 	}
 	hideOthersCosts(by, history, events)
+	for i := range events {
+		for _, r := range events[i].disclosed() {
+			events[i].Documents = append(events[i].Documents, Documents(by, history, r)...)
+		}
+	}
 	timeline := Timeline{Total: len(events), Filters: filter.fields(events), WorkTypes: workTypes(events)}
+	timeline.HasDocuments = slices.ContainsFunc(events, Filter{Attached: true}.matches)
 	events = slices.DeleteFunc(events, func(e Event) bool { return !filter.matches(e) })
 	timeline.Matching = len(events)
 
@@ -84,13 +113,28 @@ func (s *Service) timeline(
 		events = events[:store.PageSize]
 		timeline.Next = events[len(events)-1].cursor()
 	}
+	printer := i18n.NewPrinter(lang, nil)
 	for _, event := range events {
-		for _, r := range event.disclosed() {
-			event.Documents = append(event.Documents, Documents(by, history, r)...)
-		}
+		event.summarise(printer)
 		timeline.Items = append(timeline.Items, event)
 	}
 	return timeline, nil
+}
+
+// summarise names the work that was done and the result of an inspection.
+func (e *Event) summarise(printer *i18n.Printer) {
+	var jobs []string
+	for _, r := range e.disclosed() {
+		switch r.Type {
+		case rectype.ServiceVisit:
+			for _, line := range recbody.LinesOf(r.Body) {
+				jobs = append(jobs, cmp.Or(line.Correction, printer.Text(CodeLabel("component", line.WorkType)), line.OpCode))
+			}
+		case rectype.InspectionResult:
+			e.Inspected, e.Failed = true, r.Body.Get("passed").Int != 1
+		}
+	}
+	e.Work = locale.Capitalise(locale.List(slices.Compact(jobs)...))
 }
 
 func eventsOf(history *readmodel.History, lang i18n.Language) (events []Event) {
@@ -168,6 +212,7 @@ func (f Filter) matches(e Event) bool {
 		(f.Author == "" || f.Author == e.Who) &&
 		(f.Year == "" || f.Year == e.year) &&
 		(f.Work == "" || slices.Contains(e.workTypes(), f.Work)) &&
+		(!f.Attached || len(e.Documents) > 0) &&
 		f.From <= e.day && (f.To == "" || e.day <= f.To) &&
 		(f.CostOver <= 0 || e.Cost.Hundredths > f.CostOver*100)
 }
