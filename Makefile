@@ -19,7 +19,7 @@ CHECK = GOGC=400 GOFLAGS="$(GOFLAGS) '-gcflags=$(MODULE)/...=-dwarf=false -l'"
 TEST  = $(CHECK) TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test -vet=off
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-long race lint fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release reproducible debian man wasm clean
+.PHONY: help build demo test test-long race lint vulnerabilities fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release reproducible debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -58,6 +58,9 @@ lint: ## gofmt, go vet and staticcheck
 	@export $(CHECK) GOMEMLIMIT=3GiB; $(GO) vet ./... && $(GO) tool staticcheck ./...
 	@export GOGC=400 GOOS=js GOARCH=wasm; $(GO) build -gcflags=all=-l ./verify/... && $(GO) vet -gcflags=all=-l ./cmd/checker
 	@cd node/thirdparty && $(CHECK) $(GO) vet ./...
+
+vulnerabilities: ## check the modules against Go's vulnerability database at VULNDB: https://vuln.go.dev, or a copy
+	@$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db "$(or $(VULNDB),$(error set VULNDB))" -C cmd/milepost -scan module
 
 # Go's fuzzer can report "context deadline exceeded" when its time runs out. That is not a failure.
 fuzz: ## run every fuzz target for FUZZTIME each

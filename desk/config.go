@@ -32,13 +32,25 @@ type Config struct {
 // OIDC identifies the desk at an OpenID Connect provider.
 type OIDC struct {
 	Issuer, ClientID, ClientSecret string
+
+	// TrustSession accepts a sign-in without a recent auth_time. It is unsafe on shared computers.
+	TrustSession bool
 }
 
 // Mail describes an SMTP server.
 type Mail struct {
 	Server   string // smtp://USER@HOST:PORT or smtps://USER@HOST:PORT
 	Password string
-	From     string // the sender's address
+	From     string    // the sender's address
+	Hello    string    // the name in EHLO; by default the portal's host name
+	OAuth    MailOAuth // replaces Password
+}
+
+// MailOAuth describes how to obtain access tokens for XOAUTH2.
+type MailOAuth struct {
+	TokenURL, ClientID, ClientSecret string
+	Scope                            string // separated by spaces; optional
+	RefreshToken                     string // if empty, the client credentials grant is used
 }
 
 func (c Config) parse() (parsed app.Config, err error) {
@@ -47,7 +59,11 @@ func (c Config) parse() (parsed app.Config, err error) {
 		SSO: auth.SSOConfig(c.OIDC), Passphrase: c.Passphrase, Now: c.Now, Log: c.Log,
 	}
 	if c.Mail != (Mail{}) {
-		if parsed.SMTP, err = notify.ParseSMTP(c.Mail.Server, c.Mail.Password, c.Mail.From); err != nil {
+		server := notify.SMTPConfig{
+			Server: c.Mail.Server, From: c.Mail.From, Password: c.Mail.Password, OAuth: notify.OAuth(c.Mail.OAuth),
+			Hello: c.Mail.Hello, PortalURL: c.PortalURL,
+		}
+		if parsed.SMTP, err = server.Parse(); err != nil {
 			return app.Config{}, err
 		}
 	}

@@ -84,6 +84,16 @@ func Restore(ctx context.Context, cfg Config, dir string) error {
 	return app.Restore(ctx, cfg.Dir, dir, seed)
 }
 
+// Problems returns the failures of outside services and the undelivered messages that the desk has recorded, each
+// with a code and a hint. It works while the desk runs, changes nothing, and contacts nobody.
+func Problems(ctx context.Context, cfg Config) (problems []error, err error) {
+	seed, err := cfg.seed()
+	if err != nil {
+		return nil, err
+	}
+	return app.Problems(ctx, cfg.Dir, seed)
+}
+
 func (c Config) seed() (seed [certs.SeedSize]byte, err error) {
 	key, err := keyfile.ReadKeyFile(c.Cluster.KeyPath(c.Member, keyfile.UseDesk), c.Passphrase)
 	if err != nil {

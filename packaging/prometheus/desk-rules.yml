@@ -20,6 +20,14 @@ groups:
         expr: milepost_desk_records{state="refused"} > 0
         for: 1d
         annotations: {summary: "the log refused a record; correct or discard it on the Today page"}
+      - alert: MilepostDeskOutsideDown
+        expr: milepost_desk_outside_up == 0
+        for: 15m
+        annotations: {summary: "the desk's outside service {{ $labels.service }} is failing; see the Status page"}
+      - alert: MilepostDeskUndelivered
+        expr: milepost_desk_mails{state="expired"} > 0 or milepost_desk_failed_webhooks > 0
+        for: 1d
+        annotations: {summary: "the desk has given up on mail or webhook messages; see the Today page"}
       - alert: MilepostWebNotReady
         expr: milepost_web_ready == 0 or up{job="milepost-web"} == 0
         for: 2m

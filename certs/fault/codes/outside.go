@@ -2,7 +2,8 @@ package codes
 
 var outsideErrors = Section{
 	Title: "Outside witnesses and timestamps",
-	Says:  "See [witnesses.md](guides/operator/witnesses.md). None of these errors delays or prevents the acknowledgement of a record.",
+	Says:  "See [witnesses.md](guides/operator/witnesses.md) and the desk's [outside services](guides/operator/desk-operations.md#outside-services). " +
+		"None of these errors delays or prevents the acknowledgement of a record.",
 	Codes: []Code{
 		{"witness_missing", refused, 0, "fewer outside witnesses cosigned the file than `--require-witnesses` demands",
 			"run `milepost policy refresh` on the file, and check that your trust policy is current"},
@@ -10,10 +11,16 @@ var outsideErrors = Section{
 			"wait until the log is next timestamped, then run `milepost policy refresh` on the file"},
 		{"policy_outside", either, 0, "an outside witness or timestamp authority of the policy is invalid or unknown",
 			"correct the name, key, certificate or URL; `milepost outside list` shows the current ones"},
-		{"outside_unreachable", never, 0, "a witness or timestamp authority did not respond within ten seconds",
-			"check the URL, and that the node may make outgoing connections"},
-		{"outside_refused", never, 0, "a witness or timestamp authority refused the request, or its response is too large",
-			"check the URL, then contact the operator"},
+		{"outside_unreachable", never, 0, "an outside service did not respond in time",
+			"check the address, and that the machine may make outgoing connections"},
+		{"outside_refused", never, 0, "an outside service refused the request, or its response is too large",
+			"check the address and any quota, then contact the service's operator"},
+		{"outside_credentials", never, 0, "a mail server, OpenID provider or webhook destination refused the desk's password or secret",
+			"renew the password or secret, and restart the desk"},
+		{"sso_token", never, 0, "an OpenID provider's ID token is invalid, or has no `auth_time`",
+			"see [single sign-on](guides/operator/desk-operations.md#single-sign-on)"},
+		{"undelivered", never, 0, "the desk has stopped trying to deliver some mail or webhook messages",
+			"send them again, or discard them, on the page that the hint names"},
 		{"witness_keys", never, 0, "a witness does not know the log, or the log key of the current leader",
 			"send the output of `milepost outside keys` to the witness's operator"},
 		{"witness_conflict", never, 0, "a witness reports a checkpoint that is not in this node's log",

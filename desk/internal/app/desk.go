@@ -82,7 +82,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	}
 	d.build(base, cfg.Page != nil)
 	if err = d.install(); err == nil {
-		err = d.Submit.Start(ctx, founding.Genesis)
+		err = errors.Join(d.Submit.Start(ctx, founding.Genesis), d.Status.ForgetRemoved(ctx))
 	}
 	if err == nil && cfg.Page != nil {
 		err = d.openChecker(cfg.Page, filepath.Join(cfg.Dir, "web"))
@@ -129,7 +129,7 @@ func openDatabase(ctx context.Context, cfg Config) (db *store.DB, unlock func() 
 	if unlock, err = store.Lock(cfg.Dir); err != nil {
 		return nil, nil, err
 	}
-	database := store.Config{Path: filepath.Join(cfg.Dir, store.FileName), Seed: key.Seed, Now: cfg.Now}
+	database := store.Config{Path: filepath.Join(cfg.Dir, store.FileName), Seed: key.Seed, Now: cfg.Now, Log: cfg.Log}
 	if db, err = legacy.Open(ctx, database, cfg.Member); err != nil {
 		unlock()
 	}

@@ -25,7 +25,7 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 		platform.Accounts(platformArea),
 		platform.Submissions(),
 		platform.Receipts(platformArea),
-		platform.Notifications(),
+		platform.Notifications(platformArea),
 		platform.Webhooks(),
 		platform.Status(platformArea),
 		platform.Branding(platformArea),

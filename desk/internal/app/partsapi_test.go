@@ -51,9 +51,8 @@ func (c apiClient) call(pattern, key, body string, status int, want string) {
 		return
 	}
 	route, _, _ := strings.Cut(strings.ReplaceAll(target, "/", "~1"), "?")
-	response := map[bool]string{true: "200", false: "default"}[page.Status == http.StatusOK]
-	schema := c.schemas.MustCompile(fmt.Sprintf("urn:openapi#/paths/%s/%s/responses/%s/content/application~1json/schema",
-		url.PathEscape(route), strings.ToLower(method), response))
+	schema := c.schemas.MustCompile(fmt.Sprintf("urn:openapi#/paths/%s/%s/responses/%d/content/application~1json/schema",
+		url.PathEscape(route), strings.ToLower(method), page.Status))
 	value, err := jsonschema.UnmarshalJSON(strings.NewReader(page.HTML))
 	desktest.Must(c.t, errors.Join(err, schema.Validate(value)))
 }

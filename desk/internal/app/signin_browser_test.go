@@ -67,6 +67,8 @@ func TestAddAndRemovePasskeyByKeyboard_Long(t *testing.T) {
 	b.TabTo("#email", bo.email)
 	b.TabTo("#password", invitedPassword)
 	b.TabTo("#code", bo.nextCode()+"\r")
+	// Some password managers return credentials whose toJSON throws.
+	b.Eval(`PublicKeyCredential.prototype.toJSON = () => { throw new TypeError("Illegal invocation") }; ""`)
 	b.TabTo("#label", "Tablet\r")
 	b.See(msg("passkey.created"))
 	b.Inspect("account")

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/milepost-log/milepost/desk/internal/app"
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/notify/smtptest"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/internal/monitor"
@@ -36,7 +38,7 @@ func TestStatusPageNamesAStoppedNode(t *testing.T) {
 
 func TestMetricsDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	d := desktest.Start(t)
+	d := desktest.Start(t, func(cfg *app.Config) { cfg.SMTP = smtptest.Start(t).Config })
 	ada := d.Hire("Ada", authz.Administrator)
 	scrape := func(lines ...string) string {
 		t.Helper()

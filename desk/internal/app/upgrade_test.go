@@ -94,6 +94,9 @@ func TestUpgradeFromSchema16(t *testing.T) {
 	desktest.Must(t, opened.Close())
 	after := f.rowCounts(t)
 	for table, rows := range before {
+		if table == "jobs" {
+			rows -= before["mails"] // mail has its own queue
+		}
 		if after[table] < rows {
 			t.Errorf("%s had %d rows before the upgrade, and has %d", table, rows, after[table])
 		}

@@ -12,12 +12,14 @@ import (
 // webhooksPage lists the destinations and the failed messages.
 type webhooksPage struct {
 	pages
-	secret string // set only in the response that adds a destination
+	secret string          // set only in the response that adds a destination
+	trial  *webhooks.Trial // set only in a response that follows a test event
 }
 
 type webhooksView struct {
 	Allowed                []string
 	Secret                 string
+	Trial                  *webhooks.Trial
 	Destinations, Failures ui.Table
 	Forms                  []form.View
 }
@@ -32,7 +34,7 @@ func (p webhooksPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	view := webhooksView{
-		Allowed: p.Webhooks.AllowedOrigins(), Secret: p.secret,
+		Allowed: p.Webhooks.AllowedOrigins(), Secret: p.secret, Trial: p.trial,
 		Destinations: ui.NewTable(ui.Pager{},
 			i18n.M("webhooks.destination"), i18n.M("webhooks.topics"), i18n.M("column.state")),
 		Failures: ui.NewTable(r.Pager("after", failures.Next),
@@ -57,8 +59,9 @@ func (p webhooksPage) Render(r *ui.Request, errs form.Errors) error {
 	}
 	if len(destinations) > 0 {
 		fields := []form.Field{destinationField(destinations)}
-		retry, remove := i18n.M("webhooks.retry"), i18n.M("webhooks.remove")
+		try, retry, remove := i18n.M("webhooks.try"), i18n.M("webhooks.retry"), i18n.M("webhooks.remove")
 		view.Forms = append(view.Forms,
+			r.Present(form.Spec{Name: "try", Title: try, Submit: try, Fields: fields}, errs),
 			r.Present(form.Spec{Name: "retry", Title: retry, Submit: retry, Fields: fields}, errs),
 			r.Present(form.Spec{
 				Name: "remove", Title: remove, Submit: remove, Fields: fields, Footnote: i18n.M("webhooks.remove.help"),
@@ -69,6 +72,8 @@ func (p webhooksPage) Render(r *ui.Request, errs form.Errors) error {
 
 func (p webhooksPage) Submit(r *ui.Request, _ []form.Upload) (_ string, err error) {
 	switch id := ui.WholeNumber(r.PostFormValue("destination")); r.PostFormValue("do") {
+	case "try":
+		return "", p.try(r, id)
 	case "retry":
 		return "/webhooks", p.Webhooks.Retry(r.Context(), r.Principal, id)
 	case "remove":
@@ -78,12 +83,23 @@ func (p webhooksPage) Submit(r *ui.Request, _ []form.Upload) (_ string, err erro
 	for _, topic := range r.PostForm["topic"] {
 		topics = append(topics, webhooks.Topic(topic))
 	}
-	_, p.secret, err = p.Webhooks.Add(r.Context(), r.Principal, r.PostFormValue("id"), r.PostFormValue("url"), topics)
+	var id int64
+	id, p.secret, err = p.Webhooks.Add(r.Context(), r.Principal, r.PostFormValue("id"), r.PostFormValue("url"), topics)
 	if err != nil {
 		return "", err
 	}
+	return "", p.try(r, id)
+}
+
+// try sends a test event, and shows the page with its outcome.
+func (p webhooksPage) try(r *ui.Request, id int64) error {
+	trial, err := p.Webhooks.Try(r.Context(), r.Principal, id)
+	if err != nil {
+		return err
+	}
+	p.trial = &trial
 	clear(r.PostForm)
-	return "", p.Render(r, nil)
+	return p.Render(r, nil)
 }
 
 func topicLabel(topic webhooks.Topic) i18n.Message { return i18n.M("webhooks.topic." + string(topic)) }

@@ -3,6 +3,7 @@ package desktest
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/app"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/node/embed"
 	"github.com/milepost-log/milepost/node/web"
@@ -95,7 +97,7 @@ func (d *Desk) Sync() {
 	Eventually(d.t, func() error { return d.Model.Sync(d.t.Context()) })
 }
 
-// Drain waits until no jobs are left.
+// Drain waits until no jobs are left, and no mail is waiting.
 func (d *Desk) Drain() {
 	d.t.Helper()
 	Eventually(d.t, func() error {
@@ -103,7 +105,11 @@ func (d *Desk) Drain() {
 		if err == nil && stats.Queued+stats.Failed > 0 {
 			return fmt.Errorf("unfinished jobs: %+v", stats)
 		}
-		return err
+		mail, mailErr := store.Read(d.t.Context(), d.DB, notify.Count)
+		if mail.Waiting > 0 {
+			return fmt.Errorf("waiting mails: %d", mail.Waiting)
+		}
+		return errors.Join(err, mailErr)
 	})
 }
 

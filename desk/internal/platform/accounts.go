@@ -2,10 +2,12 @@ package platform
 
 import (
 	"embed"
+	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
@@ -19,6 +21,10 @@ func Accounts(a *Area) Feature {
 	const credential = "a credential is a secret, and tells its holder nothing new"
 	staff := accountPages{Auth: a.Auth, Passkeys: auth.NewPasskeys(a.Auth), SSO: auth.NewSSO(a.Auth, a.SSO, a.Logger)}
 	portal := accountPages{Auth: a.PortalAuth, Passkeys: auth.NewPasskeys(a.PortalAuth), Portal: true}
+	var tasks []jobs.Task
+	if staff.SSO != nil {
+		tasks = append(tasks, jobs.Task{Name: "sso", Every: 10 * time.Second, Run: staff.SSO.CheckProvider})
+	}
 	return Feature{
 		Name:        "platform/accounts",
 		Permissions: []authz.Permission{authz.OwnAccount, authz.ManageAccounts, authz.UsePortal},
@@ -36,6 +42,7 @@ func Accounts(a *Area) Feature {
 			Setup:  []ui.SetupSource{staff.setup},
 		},
 		Portal: Site{Routes: portal.ownRoutes()},
+		Tasks:  tasks,
 		Data: privacy.Data{
 			Personal: []string{"accounts", "passkeys"},
 			Unexported: map[string]string{
@@ -85,6 +92,7 @@ func (p accountPages) staffRoutes() []ui.Route {
 	return append(p.ownRoutes(),
 		ui.HandlePublic("GET /sso", p.beginSSO),
 		ui.HandlePublic("GET /sso/callback", p.finishSSO),
+		ui.HandlePublic("POST /sso/address", p.joinWithAddress),
 		ui.Handle("GET /key", authz.SignRecords, p.downloadKeyRequest),
 
 		ui.Handle("GET /people", authz.ManageAccounts, p.showPeople),

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
@@ -91,16 +92,28 @@ func New(cfg Config) *Area {
 		},
 	})
 	a.Receipts = receipts.New(receipts.Config{DB: a.DB, Log: a.Log, Origin: a.Origin, Signer: a.Auth.Signer, Logger: a.Logger})
-	a.Notify = notify.New(notify.Config{DB: a.DB, Jobs: a.Jobs, URL: portalURL, SMTP: a.SMTP, Log: a.Logger})
+	a.Notify = notify.New(notify.Config{DB: a.DB, URL: portalURL, SMTP: a.SMTP, Log: a.Logger})
 	a.Webhooks = webhooks.New(webhooks.Config{DB: a.DB, Allow: a.WebhookAllow, Origin: a.URL.String(), Log: a.Logger})
-	a.Status = status.New(status.Config{DB: a.DB, Jobs: a.Jobs, Scheduler: a.Scheduler, Log: a.Log, Cluster: a.Cluster})
+	a.Status = status.New(status.Config{
+		DB: a.DB, Jobs: a.Jobs, Scheduler: a.Scheduler, Log: a.Log, Cluster: a.Cluster, Services: cfg.outsideServices(),
+	})
 	return a
+}
+
+func (cfg Config) outsideServices() (services []outside.Service) {
+	if cfg.SMTP != nil {
+		services = append(services, outside.Mail)
+	}
+	if cfg.SSO != (auth.SSOConfig{}) {
+		services = append(services, outside.SSO)
+	}
+	return services
 }
 
 // Run runs the queues, follows the log and runs the periodic tasks until ctx is cancelled.
 func (a *Area) Run(ctx context.Context) {
 	var running sync.WaitGroup
-	for _, run := range []func(context.Context){a.Jobs.Run, a.Webhooks.Run, a.Model.Run, a.Scheduler.Run} {
+	for _, run := range []func(context.Context){a.Jobs.Run, a.Notify.Run, a.Webhooks.Run, a.Model.Run, a.Scheduler.Run} {
 		running.Go(func() { run(ctx) })
 	}
 	running.Wait()

@@ -74,15 +74,27 @@ func Receipts(a *Area) Feature {
 }
 
 // Notifications is the news for clients, on the portal and by mail.
-func Notifications() Feature {
+func Notifications(a *Area) Feature {
 	return Feature{
-		Name:   "platform/notifications",
-		Assets: notificationAssets,
+		Name:        "platform/notifications",
+		Permissions: []authz.Permission{notify.ManageMail},
+		Assets:      notificationAssets,
+		Staff: Site{
+			Tabs: []ui.MenuItem{{
+				Position: 90, Section: "customers", Label: i18n.M("mail.title"), URL: "/mail", Permission: notify.ManageMail,
+			}},
+			Routes: []ui.Route{
+				ui.Handle("GET /mail", notify.ManageMail, ui.Show(mailPage{a})),
+				ui.Handle("POST /mail", notify.ManageMail, ui.Post(mailPage{a})),
+			},
+			Todos: []ui.TodoSource{mailPage{a}.todos},
+		},
+		Tasks: []jobs.Task{{Name: "mail", Every: time.Minute, Run: a.Notify.Expire}},
 		Data: privacy.Data{
 			Personal: []string{"notifications", "notification_settings"},
 			Unexported: map[string]string{
 				"notification_topics": "it only prevents a notification from being repeated",
-				"mails":               "it is the queue of mail that the user is about to receive",
+				"mails":               "it is undelivered mail, whose news the export lists as notifications",
 			},
 			Export: notify.Export,
 		},
@@ -111,7 +123,8 @@ func Status(a *Area) Feature {
 				Label: i18n.M("menu.status"), URL: "/status", Permission: status.ViewStatus,
 			}},
 			Routes: []ui.Route{ui.Handle("GET /status", status.ViewStatus, statusPage{a}.show)},
+			Todos:  []ui.TodoSource{statusPage{a}.todos},
 		},
-		Data: privacy.Data{Impersonal: []string{"settings", "jobs"}},
+		Data: privacy.Data{Impersonal: []string{"settings", "jobs", "outages"}},
 	}
 }

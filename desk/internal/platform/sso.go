@@ -1,9 +1,12 @@
 package platform
 
 import (
+	"errors"
 	"net/http"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
@@ -33,13 +36,36 @@ func (p accountPages) finishSSO(r *ui.Request) error {
 	if p.SSO == nil {
 		return ui.ErrNotFound
 	}
-	stateCookie.Set(r, "")
-	token, next, err := p.SSO.Finish(r.Context(), stateCookie.Get(r), r.URL.Query())
+	result, err := p.SSO.Finish(r.Context(), stateCookie.Get(r), r.URL.Query())
+	return concludeSSO(r, result, err)
+}
+
+// joinWithAddress receives the address of a new user for whom the provider reported none.
+func (p accountPages) joinWithAddress(r *ui.Request) error {
+	if p.SSO == nil {
+		return ui.ErrNotFound
+	}
+	result, err := p.SSO.Join(r.Context(), stateCookie.Get(r), r.PostFormValue("email"))
+	return concludeSSO(r, result, err)
+}
+
+func concludeSSO(r *ui.Request, result auth.SSOResult, err error) error {
+	if stateCookie.Set(r, result.Ticket); result.Ticket != "" {
+		errs, _ := errors.AsType[form.Errors](err)
+		r.Session = nil // the page is for the invited user, even if a colleague is signed in to this browser
+		page := ui.Page{Template: "sso-address", Title: i18n.M("join.title"), URL: "/signin"}
+		return r.Render(ui.FormStatus(errs), page, addressView{Email: r.PostFormValue("email"), Errors: errs})
+	}
 	if err != nil {
 		return err
 	}
-	ui.SessionCookie.Set(r, token)
+	ui.SessionCookie.Set(r, result.Token)
 	// Render a page instead of redirecting. The browser would treat a redirect as part of the provider's cross-site
 	// navigation, and would omit the SameSite=Strict session cookie.
-	return renderContinue(r, continueView{Next: next, Automatic: true})
+	return renderContinue(r, continueView{Next: ui.LocalPath(result.Next), Automatic: true})
+}
+
+type addressView struct {
+	Email  string
+	Errors form.Errors
 }

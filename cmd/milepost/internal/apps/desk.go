@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/internal/monitor"
+	"github.com/milepost-log/milepost/node/cluster"
 	publicdesk "github.com/milepost-log/milepost/node/desk"
 	"github.com/milepost-log/milepost/node/web"
 )
@@ -34,6 +35,10 @@ func DeskCommand() *cli.Command {
 			&cli.StringFlag{Name: "oidc-issuer", Usage: "let staff sign in through the OpenID Connect provider at `URL`"},
 			&cli.StringFlag{Name: "oidc-client-id", Usage: "the desk's client `ID` at that provider"},
 			&cli.StringFlag{Name: "oidc-client-secret-file", Usage: "read the client secret from `FILE`"},
+			&cli.BoolFlag{
+				Name:  "oidc-trust-session",
+				Usage: "accept a sign-in without a recent auth_time; unsafe if staff share computers",
+			},
 			&cli.StringSliceFlag{
 				Name: "webhook-allow", Usage: "allow webhooks to `ORIGIN`, such as https://crm.example; may be repeated",
 			},
@@ -70,8 +75,12 @@ func locateDesk(c *cli.Context) (desk.Config, error) {
 		return desk.Config{}, fault.New("usage", "--as", "the member that hosts the desk is not specified").
 			WithHint("add --as NAME, or set MILEPOST_AS; members are " + strings.Join(cl.MemberNames(), ", "))
 	}
+	return deskOf(c, cl, member), nil
+}
+
+func deskOf(c *cli.Context, cl *cluster.Cluster, member string) desk.Config {
 	dir := cmp.Or(c.String("data"), cl.Path("desk", strings.ReplaceAll(member, "/", "_")))
-	return desk.Config{Cluster: cl, Member: member, Dir: dir, Passphrase: command.Passphrase(c), Now: command.Now}, nil
+	return desk.Config{Cluster: cl, Member: member, Dir: dir, Passphrase: command.Passphrase(c), Now: command.Now}
 }
 
 func serveDesk(c *cli.Context) error {
@@ -149,7 +158,10 @@ func printInvitation(c *cli.Context, d *desk.Desk) error {
 
 func oidcConfig(c *cli.Context) (desk.OIDC, error) {
 	secret, err := readSecretFile(c.String("oidc-client-secret-file"))
-	return desk.OIDC{Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id"), ClientSecret: secret}, err
+	return desk.OIDC{
+		Issuer: c.String("oidc-issuer"), ClientID: c.String("oidc-client-id"), ClientSecret: secret,
+		TrustSession: c.Bool("oidc-trust-session"),
+	}, err
 }
 
 // deskBackupAction returns an action that runs desk.Backup or desk.Restore. On success, the action prints the

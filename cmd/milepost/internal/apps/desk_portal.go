@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -16,19 +17,16 @@ import (
 )
 
 func portalFlags() []cli.Flag {
-	return []cli.Flag{
+	return append([]cli.Flag{
 		&cli.StringFlag{Name: "portal-listen", Usage: "serve the portal for owners and fleets at `HOST:PORT`"},
 		&cli.StringFlag{Name: "portal-url", Usage: "the public `URL` of the portal (default: http://localhost:PORT)"},
-		&cli.StringFlag{Name: "smtp", Usage: "send the portal's mail through the server at `URL`: smtp[s]://USER@HOST:PORT"},
-		&cli.StringFlag{Name: "smtp-password-file", Usage: "read the SMTP user's password from `FILE`"},
-		&cli.StringFlag{Name: "mail-from", Usage: "the sender's `ADDRESS`"},
-	}
+	}, mailFlags()...)
 }
 
 // openPortal adds the portal's flags to cfg and opens its port. The listener is nil if no portal is requested.
 func openPortal(c *cli.Context, cfg *desk.Config, https bool) (listener net.Listener, err error) {
 	address := c.String("portal-listen")
-	wantsMail := c.String("smtp")+c.String("smtp-password-file")+c.String("mail-from") != ""
+	wantsMail := slices.ContainsFunc(mailFlags(), func(flag cli.Flag) bool { return c.String(flag.Names()[0]) != "" })
 	switch cfg.PortalURL = c.String("portal-url"); {
 	case address == "" && (cfg.PortalURL != "" || wantsMail):
 		return nil, fault.New("usage", "--portal-listen", "the portal's URL and mail server have no effect without this flag").
@@ -42,11 +40,9 @@ func openPortal(c *cli.Context, cfg *desk.Config, https bool) (listener net.List
 		return nil, fault.New("usage", "--portal-listen", "passwords would be sent to "+address+" without HTTPS").
 			WithHint("add --tls-cert and --tls-key, or listen on 127.0.0.1 behind a reverse proxy")
 	case wantsMail:
-		password, err := readSecretFile(c.String("smtp-password-file"))
-		if err != nil {
+		if cfg.Mail, err = mailConfig(c); err != nil {
 			return nil, err
 		}
-		cfg.Mail = desk.Mail{Server: c.String("smtp"), Password: password, From: c.String("mail-from")}
 	}
 	if listener, err = command.Listen(address); err != nil {
 		return nil, err

@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
-	"time"
 )
 
 // object is a JSON object in the OpenAPI description.
@@ -14,13 +13,13 @@ var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
 
 // describe returns the OpenAPI 3.1 description of the endpoints.
 func describe(endpoints []Endpoint) object {
-	paths := map[string]object{}
+	paths, named := map[string]object{}, newSchemas()
 	for _, e := range endpoints {
 		method, path, _ := strings.Cut(e.Pattern, " ")
 		if paths[path] == nil {
 			paths[path] = object{}
 		}
-		paths[path][strings.ToLower(method)] = e.describe()
+		paths[path][strings.ToLower(method)] = e.describe(named)
 	}
 	return object{
 		"openapi": "3.1.0",
@@ -28,13 +27,16 @@ func describe(endpoints []Endpoint) object {
 			"title": "milepost desk", "version": "1",
 			"description": "Prices, fees and totals are integers: hundredths of the currency, without VAT.",
 		},
-		"servers":    []object{{"url": BasePath}},
-		"paths":      paths,
-		"components": object{"securitySchemes": object{"token": object{"type": "http", "scheme": "bearer"}}},
+		"servers": []object{{"url": BasePath}},
+		"paths":   paths,
+		"components": object{
+			"schemas":         named.byName,
+			"securitySchemes": object{"token": object{"type": "http", "scheme": "bearer"}},
+		},
 	}
 }
 
-func (e Endpoint) describe() object {
+func (e Endpoint) describe(named *schemas) object {
 	parameters := []object{}
 	add := func(name, location, kind string) {
 		parameters = append(parameters,
@@ -51,62 +53,38 @@ func (e Endpoint) describe() object {
 	}
 	operation := object{
 		"operationId": e.ID, "summary": e.Summary, "parameters": parameters,
-		"security": []object{{"token": []string{e.Scope.Name}}},
-		"responses": object{
-			"200":     object{"description": "Success", "content": content(e.Handler.response)},
-			"default": object{"description": "Error", "content": content(reflect.TypeFor[problem]())},
-		},
+		"security":  []object{{"token": []string{e.Scope.Name}}},
+		"responses": e.responses(named),
 	}
 	if e.Handler.request != reflect.TypeFor[None]() {
-		operation["requestBody"] = object{"required": true, "content": content(e.Handler.request)}
+		operation["requestBody"] = object{"required": true, "content": named.content(e.Handler.request)}
 	}
 	return operation
 }
 
-func content(body reflect.Type) object {
-	if mediaType, _ := format(body); mediaType != jsonType {
-		return object{mediaType: object{}}
+// responses describes every status that Site.sendError can produce for the endpoint.
+func (e Endpoint) responses(named *schemas) object {
+	meanings := map[string]string{
+		"401":     "The token is missing, expired or revoked",
+		"403":     "The token lacks the scope, or its account lacks the permission",
+		"404":     "The request refers to an object that does not exist, or that the account may not see",
+		"422":     "A parameter, header or field is invalid, or a business rule refuses the request",
+		"500":     "Internal error",
+		"503":     "The log cannot be reached, or the desk is overloaded",
+		"507":     "The desk cannot use its disk",
+		"default": "Any other error",
 	}
-	return object{jsonType: object{"schema": schema(body)}}
-}
-
-// enum is implemented by string types that have a fixed set of values.
-type enum interface{ Values() []string }
-
-func schema(t reflect.Type) object {
-	if t == reflect.TypeFor[time.Time]() {
-		return object{"type": "string", "format": "date-time"}
+	if e.Handler.request != reflect.TypeFor[None]() {
+		meanings["409"] = "The object has changed, or the idempotency key was used for another request"
+		meanings["413"] = "The body is too large"
 	}
-	if choice, ok := reflect.Zero(t).Interface().(enum); ok && t.Kind() == reflect.String {
-		return object{"type": "string", "enum": choice.Values()}
-	}
-	switch t.Kind() {
-	case reflect.Pointer:
-		return schema(t.Elem())
-	case reflect.Slice:
-		return object{"type": "array", "items": schema(t.Elem())}
-	case reflect.Map:
-		return object{"type": "object", "additionalProperties": schema(t.Elem())}
-	case reflect.String:
-		return object{"type": "string"}
-	case reflect.Bool:
-		return object{"type": "boolean"}
-	case reflect.Int, reflect.Int64:
-		return object{"type": "integer", "format": "int64"}
-	}
-	properties, required := map[string]object{}, []string{}
-	for _, field := range reflect.VisibleFields(t) {
-		name, _, optional := strings.Cut(field.Tag.Get("json"), ",")
-		if name == "" {
-			continue
+	responses := object{"200": object{"description": "Success", "content": named.content(e.Handler.response)}}
+	for status, meaning := range meanings {
+		response := object{"description": meaning, "content": named.content(reflect.TypeFor[problem]())}
+		if status == "503" {
+			response["headers"] = object{"Retry-After": object{"description": "seconds", "schema": object{"type": "integer"}}}
 		}
-		properties[name] = schema(field.Type)
-		if description := field.Tag.Get("doc"); description != "" {
-			properties[name]["description"] = description
-		}
-		if !optional {
-			required = append(required, name)
-		}
+		responses[status] = response
 	}
-	return object{"type": "object", "properties": properties, "required": required}
+	return responses
 }

@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	resetLifetime = time.Hour
+	// ResetLifetime is how long a password reset link is valid.
+	ResetLifetime = time.Hour
 	resetInterval = 10 * time.Minute // minimum time between two reset e-mails to one account
 )
 
@@ -46,7 +47,7 @@ func (s *Service) RequestReset(ctx context.Context, email string, send ResetSend
 func resetUser(tx *store.Tx, code string) (User, error) {
 	user, err := store.One(tx, scanUser,
 		selectUser+`id = (SELECT account FROM password_resets WHERE code_hash = ? AND requested_at > ?)`,
-		digest(code), tx.Now().Add(-resetLifetime))
+		digest(code), tx.Now().Add(-ResetLifetime))
 	if errors.Is(err, store.ErrNotFound) {
 		err = errResetLink
 	}

@@ -4,28 +4,24 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"net"
-	"net/http"
 	"net/url"
-	"sync/atomic"
 	"time"
 
-	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
-
-const providerTimeout = 10 * time.Second
 
 var (
 	errSSOUnavailable = i18n.NewError("unreachable", i18n.M("auth.sso.unavailable"))
 	errSSOFailed      = i18n.NewError("forbidden", i18n.M("auth.sso.failed"))
 	errSSOUnknown     = i18n.NewError("forbidden", i18n.M("auth.sso.unknown")).WithHint(i18n.M("auth.sso.unknown.hint"))
+	errSSOStale       = i18n.NewError("forbidden", i18n.M("auth.sso.stale")).WithHint(i18n.M("auth.sso.stale.hint"))
 	errSSOTaken       = i18n.NewError("forbidden", i18n.M("auth.sso.taken"))
 	errSSOStaffOnly   = i18n.NewError("forbidden", i18n.M("auth.sso.staff_only"))
 )
@@ -35,6 +31,9 @@ type SSOConfig struct {
 	Issuer       string
 	ClientID     string
 	ClientSecret string // empty for a public client
+
+	// TrustSession accepts a sign-in even if the provider does not confirm that the user has just authenticated.
+	TrustSession bool
 }
 
 // Validate checks the configuration without contacting the provider.
@@ -45,13 +44,7 @@ func (c SSOConfig) Validate() error {
 	if c.Issuer == "" || c.ClientID == "" {
 		return fault.New("usage", "--oidc-issuer, --oidc-client-id", "single sign-on needs an issuer and a client ID")
 	}
-	if u, err := url.Parse(c.Issuer); err == nil && u.Host != "" {
-		loopback := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
-		if u.Scheme == "https" || u.Scheme == "http" && loopback {
-			return nil
-		}
-	}
-	return fault.New("usage", "--oidc-issuer", fmt.Sprintf("%.80q is not an https URL", c.Issuer))
+	return outside.RequireHTTPS("--oidc-issuer", c.Issuer)
 }
 
 // SSO signs staff in through an OpenID Connect provider, using the authorisation code flow with PKCE.
@@ -61,10 +54,9 @@ func (c SSOConfig) Validate() error {
 type SSO struct {
 	service  *Service
 	cfg      SSOConfig
-	logger   *slog.Logger
-	client   *http.Client
-	provider atomic.Pointer[oidc.Provider] // discovered on first use, so a provider outage cannot block start-up
+	provider *provider
 	flows    pending[ssoFlow]
+	joiners  pending[ssoJoiner]
 }
 
 // SSORequest specifies why the user is sent to the provider. If InvitationCode and SessionToken are both empty, the
@@ -75,9 +67,23 @@ type SSORequest struct {
 	Next           string // page to open afterwards; returned by Finish
 }
 
+// SSOResult is the outcome of a sign-in. Exactly one of Token and Ticket is set.
+type SSOResult struct {
+	Token  string // session token
+	Ticket string // the new user must supply an e-mail address; the caller binds the ticket to the browser for Join
+	Next   string
+}
+
 type ssoFlow struct {
 	SSORequest
 	nonce, verifier string
+	began           time.Time
+}
+
+// ssoJoiner is an invited user whom the provider has authenticated.
+type ssoJoiner struct {
+	invitationCode string
+	claims         ssoClaims
 }
 
 // NewSSO returns nil if the configuration is empty. The configuration must be valid.
@@ -85,16 +91,11 @@ func NewSSO(s *Service, cfg SSOConfig, logger *slog.Logger) *SSO {
 	if cfg == (SSOConfig{}) {
 		return nil
 	}
-	return &SSO{service: s, cfg: cfg, logger: logger, client: &http.Client{Timeout: providerTimeout}}
+	return &SSO{service: s, cfg: cfg, provider: newProvider(s.db, cfg, s.cfg.URL.String()+"/sso/callback", logger)}
 }
 
-func (o *SSO) oauth() *oauth2.Config {
-	return &oauth2.Config{
-		ClientID: o.cfg.ClientID, ClientSecret: o.cfg.ClientSecret, Endpoint: o.provider.Load().Endpoint(),
-		RedirectURL: o.service.cfg.URL.String() + "/sso/callback",
-		Scopes:      []string{oidc.ScopeOpenID, "profile", "email"},
-	}
-}
+// CheckProvider makes a trial request at start-up, and again during an outage. It returns only database errors.
+func (o *SSO) CheckProvider(ctx context.Context) error { return o.provider.check(ctx) }
 
 // Begin returns the provider's URL and a state value, which the caller must bind to the browser.
 func (o *SSO) Begin(ctx context.Context, request SSORequest) (providerURL, state string, err error) {
@@ -103,42 +104,36 @@ func (o *SSO) Begin(ctx context.Context, request SSORequest) (providerURL, state
 			return "", "", err
 		}
 	}
-	if o.provider.Load() == nil {
-		provider, err := oidc.NewProvider(oidc.ClientContext(ctx, o.client), o.cfg.Issuer)
-		if err != nil {
-			o.logger.Warn("cannot reach the OpenID Connect provider", "issuer", o.cfg.Issuer, "err", err)
-			return "", "", errSSOUnavailable
-		}
-		o.provider.Store(provider)
-	}
 	state = newToken()
-	flow := ssoFlow{SSORequest: request, nonce: newToken(), verifier: oauth2.GenerateVerifier()}
-	o.flows.put(state, flow, o.service.db.Now())
-	// Force a new login at the provider. Otherwise, after a user signs out on a shared computer, the next person
-	// could sign in as that user with one click.
-	return o.oauth().AuthCodeURL(state, oidc.Nonce(flow.nonce), oauth2.S256ChallengeOption(flow.verifier),
-		oauth2.SetAuthURLParam("prompt", "login")), state, nil
+	flow := ssoFlow{SSORequest: request, nonce: newToken(), verifier: oauth2.GenerateVerifier(), began: o.service.db.Now()}
+	if providerURL, err = o.provider.signInURL(ctx, state, flow); err != nil {
+		return "", "", err
+	}
+	o.flows.put(state, flow, flow.began)
+	return providerURL, state, nil
 }
 
-// Finish processes the query of the provider's redirect, and returns a session token and the request's Next value.
-func (o *SSO) Finish(ctx context.Context, browserState string, callback url.Values) (token, next string, err error) {
+// Finish processes the query of the provider's redirect.
+func (o *SSO) Finish(ctx context.Context, browserState string, callback url.Values) (result SSOResult, err error) {
 	if callback.Get("state") != browserState {
-		return "", "", errCeremonyExpired
+		return result, errCeremonyExpired
 	}
 	flow, err := o.flows.take(browserState, o.service.db.Now())
 	if err != nil {
-		return "", "", err
+		return result, err
 	}
-	claims, err := o.exchange(oidc.ClientContext(ctx, o.client), flow, callback)
+	claims, err := o.provider.authenticate(ctx, flow, callback)
 	if err != nil {
-		o.logger.Warn("single sign-on failed", "issuer", o.cfg.Issuer, "err", err) // Users are not shown the cause.
-		return "", "", errSSOFailed
+		return result, err
 	}
 	switch {
 	case flow.InvitationCode != "":
-		token, err = o.join(ctx, flow.InvitationCode, claims)
+		result, err = o.join(ctx, ssoJoiner{flow.InvitationCode, claims}, "")
+		if result.Ticket != "" {
+			err = nil // the user has not typed anything wrong yet
+		}
 	case flow.SessionToken != "":
-		token, err = flow.SessionToken, o.service.db.Update(ctx, func(tx *store.Tx) error {
+		result.Token, err = flow.SessionToken, o.service.db.Update(ctx, func(tx *store.Tx) error {
 			user, err := sessionUser(tx, flow.SessionToken)
 			if err != nil {
 				return err
@@ -146,59 +141,39 @@ func (o *SSO) Finish(ctx context.Context, browserState string, callback url.Valu
 			return o.link(tx, user.Account, claims.Subject)
 		})
 	default:
-		token, err = o.service.signIn(ctx, func(tx *store.Tx) (int64, error) { return o.find(tx, claims.Subject) })
+		result.Token, err = o.service.signIn(ctx, func(tx *store.Tx) (int64, error) { return o.find(tx, claims.Subject) })
 	}
-	return token, flow.Next, err
+	result.Next = flow.Next
+	return result, err
 }
 
-type ssoClaims struct {
-	Subject string `json:"sub"`
-	Name    string `json:"name"`
-	Email   string `json:"email"`
+// Join completes an invitation with an address that the user typed. If the address is unusable, it returns both
+// form.Errors and a new ticket.
+func (o *SSO) Join(ctx context.Context, ticket, email string) (SSOResult, error) {
+	joiner, err := o.joiners.take(ticket, o.service.db.Now())
+	if err != nil {
+		return SSOResult{}, err
+	}
+	return o.join(ctx, joiner, email)
 }
 
-// exchange redeems the authorisation code and verifies the ID token.
-func (o *SSO) exchange(ctx context.Context, flow ssoFlow, callback url.Values) (claims ssoClaims, err error) {
-	if callback.Has("error") {
-		return claims, fmt.Errorf("the provider reported %.80q", callback.Get("error"))
-	}
-	tokens, err := o.oauth().Exchange(ctx, callback.Get("code"), oauth2.VerifierOption(flow.verifier))
+// join accepts an invitation. Without a typed address, it uses the best address that is known.
+func (o *SSO) join(ctx context.Context, joiner ssoJoiner, typed string) (result SSOResult, err error) {
+	invitation, err := o.service.Invitation(ctx, joiner.invitationCode)
 	if err != nil {
-		return claims, fmt.Errorf("redeem the authorisation code: %w", err)
+		return result, err
 	}
-	provider := o.provider.Load()
-	raw, _ := tokens.Extra("id_token").(string)
-	idToken, err := provider.Verifier(&oidc.Config{ClientID: o.cfg.ClientID, Now: o.service.db.Now}).Verify(ctx, raw)
-	if err != nil {
-		return claims, fmt.Errorf("verify the ID token: %w", err)
-	}
-	if idToken.Nonce != flow.nonce || idToken.Subject == "" {
-		return claims, errors.New("the ID token has the wrong nonce or no subject")
-	}
-	if err := idToken.Claims(&claims); err != nil || claims.Email != "" || flow.InvitationCode == "" {
-		return claims, err
-	}
-	// A new account needs an e-mail address. Some providers return the address only from their UserInfo endpoint.
-	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
-	if err != nil {
-		return claims, fmt.Errorf("fetch the user's profile: %w", err)
-	}
-	if info.Subject != idToken.Subject || info.Email == "" {
-		return claims, errors.New("the user's profile has the wrong subject or no email claim")
-	}
-	err = info.Claims(&claims)
-	return claims, err
-}
-
-func (o *SSO) join(ctx context.Context, code string, claims ssoClaims) (token string, err error) {
-	invitation, err := o.service.Invitation(ctx, code)
-	if err != nil {
-		return "", err
-	}
-	id := Identity{Name: cmp.Or(invitation.Name, claims.Name, claims.Email), Email: claims.Email}
-	return o.service.accept(ctx, code, id.normalised(), func(tx *store.Tx, account int64) error {
+	claims := joiner.claims
+	email := cmp.Or(typed, claims.Email, invitation.Email, claims.Username)
+	id := Identity{Name: cmp.Or(invitation.Name, claims.Name, email), Email: email}
+	result.Token, err = o.service.accept(ctx, joiner.invitationCode, id.normalised(), func(tx *store.Tx, account int64) error {
 		return o.link(tx, account, claims.Subject)
 	})
+	if invalid, _ := errors.AsType[form.Errors](err); !invalid["email"].IsZero() {
+		result.Ticket = newToken()
+		o.joiners.put(result.Ticket, joiner, o.service.db.Now())
+	}
+	return result, err
 }
 
 func (o *SSO) find(tx *store.Tx, subject string) (int64, error) {

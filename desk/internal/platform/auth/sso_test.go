@@ -2,9 +2,14 @@ package auth
 
 import (
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"net/url"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/auth/ssotest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 )
@@ -31,7 +36,7 @@ func (f ssoFixture) begin(request SSORequest, claims ssotest.Claims) (state stri
 }
 
 func (f ssoFixture) finish(state string, callback url.Values) error {
-	_, _, err := f.sso.Finish(f.t.Context(), state, callback)
+	_, err := f.sso.Finish(f.t.Context(), state, callback)
 	return err
 }
 
@@ -48,8 +53,9 @@ func TestSSONeedsALinkedStaffAccount(t *testing.T) {
 	f.wantError("customer", f.try(SSORequest{InvitationCode: f.invite("bo", authz.Customer)}, bo), errSSOStaffOnly)
 	f.must(f.try(SSORequest{InvitationCode: f.invite("bo", authz.Workshop)}, bo))
 	state, callback := f.begin(SSORequest{Next: "/cars"}, bo)
-	token, next, err := f.sso.Finish(t.Context(), state, callback)
+	result, err := f.sso.Finish(t.Context(), state, callback)
 	f.must(err)
+	token, next := result.Token, result.Next
 	user := f.session(token, true).Principal
 	if user.Name != "bo" || user.Role != authz.Workshop || next != "/cars" {
 		t.Errorf("signed in as %+v, continuing at %s", user, next)
@@ -76,6 +82,76 @@ func TestSSORefusesInvalidResponses(t *testing.T) {
 	f.wantError("replay", f.finish(state, callback), errCeremonyExpired)
 	f.provider.ReplaceKey(t)
 	f.wantError("unknown signing key", f.try(SSORequest{}, valid), errSSOFailed)
+}
+
+func (f ssoFixture) wantOutage(code string) {
+	f.t.Helper()
+	outage, err := f.sso.provider.outage(f.t.Context())
+	if f.must(err); outage.Code != code {
+		f.t.Errorf("outage %+v, want code %q", outage, code)
+	}
+}
+
+func TestSSORequiresARecentSignIn(t *testing.T) {
+	f := newSSOFixture(t)
+	f.must(f.try(SSORequest{SessionToken: f.first.token}, ssotest.Claims{"sub": "1"}))
+	old := ssotest.Claims{"sub": "1", "auth_time": time.Now().Add(-3 * time.Hour).Unix()}
+	missing := ssotest.Claims{"sub": "1", "auth_time": nil}
+	f.wantError("old sign-in", f.try(SSORequest{}, old), errSSOStale)
+	f.wantOutage("")
+	f.wantError("no auth_time", f.try(SSORequest{}, missing), errSSOFailed)
+	f.wantOutage("sso_token")
+	slow := time.Now().Add(-20 * time.Minute).Unix()
+	f.must(f.try(SSORequest{}, ssotest.Claims{"sub": "1", "iat": slow, "auth_time": slow}))
+	f.wantOutage("")
+
+	f.sso.provider.cfg.TrustSession = true
+	f.must(f.try(SSORequest{}, old))
+	f.must(f.try(SSORequest{}, missing))
+}
+
+func TestSSOWithoutAnEmailClaim(t *testing.T) {
+	f := newSSOFixture(t)
+	join := func(name string, claims ssotest.Claims) SSOResult {
+		state, callback := f.begin(SSORequest{InvitationCode: f.invite(name, authz.Workshop)}, claims)
+		result, err := f.sso.Finish(t.Context(), state, callback)
+		f.must(err)
+		return result
+	}
+	if result := join("sam", ssotest.Claims{"sub": "2", "preferred_username": "sam@garage.example"}); result.Token == "" {
+		t.Errorf("with a user name that is an address: %+v", result)
+	}
+	asked := join("kim", ssotest.Claims{"sub": "3", "preferred_username": "kim"})
+	again, err := f.sso.Join(t.Context(), asked.Ticket, "sam@garage.example")
+	if asked.Token != "" || fault.Code(err) != "field" {
+		t.Fatalf("%+v, then with a colleague's address: %v", asked, err)
+	}
+	_, err = f.sso.Join(t.Context(), asked.Ticket, "kim@garage.example")
+	f.wantError("used ticket", err, errCeremonyExpired)
+	_, err = f.sso.Join(t.Context(), again.Ticket, "kim@garage.example")
+	f.must(err)
+	f.must(f.try(SSORequest{}, ssotest.Claims{"sub": "3"}))
+}
+
+func TestSSOHonoursRetryAfter(t *testing.T) {
+	var requests atomic.Int64
+	busy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.Header().Set("Retry-After", "7200")
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer busy.Close()
+	f := ssoFixture{fixture: newFixture(t)}
+	f.sso = NewSSO(f.Service, SSOConfig{Issuer: busy.URL, ClientID: "desk"}, slog.New(slog.DiscardHandler))
+	for range 3 {
+		f.must(f.sso.CheckProvider(t.Context()))
+		_, _, err := f.sso.Begin(t.Context(), SSORequest{})
+		f.wantError("during the pause", err, errSSOUnavailable)
+	}
+	outage, err := f.sso.provider.outage(t.Context())
+	if err != nil || requests.Load() != 1 || outage.RetryAt.Sub(outage.Since) != 2*time.Hour {
+		t.Errorf("%d requests: %+v (%v)", requests.Load(), outage, err)
+	}
 }
 
 func TestSSOConfig(t *testing.T) {

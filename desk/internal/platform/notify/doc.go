@@ -6,5 +6,7 @@
 // vehicle are deleted.
 //
 // Mail is delivered at least once. If the desk crashes just after the server has accepted a message, it sends the
-// message again with the same Message-ID. If no SMTP server is configured, notifications appear only in the portal.
+// message again with the same Message-ID. Only a status that blames the recipient ends the attempts early. A mail that
+// was not delivered stays in a list for staff. A failure of the server or of the desk's account pauses all mail, and
+// is reported to package outside. If no SMTP server is configured, notifications appear only in the portal.
 package notify

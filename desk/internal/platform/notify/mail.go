@@ -1,22 +1,24 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 	"time"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
 const (
-	mailJob = "mail"
+	// mailLifetime is how long delivery is attempted automatically.
+	mailLifetime = 3 * 24 * time.Hour
 
-	// mailLifetime is how long delivery is attempted. After this time, any link in the mail has expired.
-	mailLifetime = auth.InvitationLifetime
+	// listedFor is how long staff see a mail that is hopeless: its recipient rejected it, or it can no longer be sent.
+	listedFor = 30 * 24 * time.Hour
 )
 
 // Mail is a plain-text message to one recipient.
@@ -27,6 +29,7 @@ type Mail struct {
 	Language   i18n.Language
 	Subject    i18n.Message
 	Paragraphs []i18n.Message
+	ValidFor   time.Duration // lifetime of a link in the mail, after which the mail is not sent; optional
 
 	notification int64  // deleting this notification cancels the mail
 	unsubscribe  string // URL for one-click unsubscription
@@ -53,44 +56,46 @@ func (s *Service) Send(tx *store.Tx, m Mail) error {
 	for _, paragraph := range m.Paragraphs {
 		content.Body += printer.Text(paragraph) + "\n\n"
 	}
-	id := rand.Text()
-	err := tx.Exec(`INSERT INTO mails (id, customer, account, notification, created_at, content)
-		VALUES (?, nullif(?, 0), ?, nullif(?, 0), ?, ?)`,
-		id, m.Client, m.Account, m.notification, tx.Now(), store.JSON(&content))
-	if err != nil {
-		return err
+	if m.Client == 0 {
+		m.ValidFor = cmp.Or(m.ValidFor, mailLifetime) // no erasure would remove the address, so it must not be retained
 	}
-	return s.cfg.Jobs.Enqueue(tx, mailJob, id)
+	giveUpAt, uselessAt := tx.Now().Add(min(mailLifetime, cmp.Or(m.ValidFor, mailLifetime))), int64(0)
+	if m.ValidFor > 0 {
+		uselessAt = tx.Now().Add(m.ValidFor).UnixMilli()
+	}
+	tx.AfterCommit(s.wake)
+	return tx.Exec(`INSERT INTO mails (id, customer, account, notification, created_at, content, give_up_at, useless_at)
+		VALUES (?, nullif(?, 0), ?, nullif(?, 0), ?, ?, ?, nullif(?, 0))`,
+		rand.Text(), m.Client, m.Account, m.notification, tx.Now(), store.JSON(&content), giveUpAt, uselessAt)
 }
 
-// deliver sends a queued mail and deletes it.
-func (s *Service) deliver(ctx context.Context, id string) error {
-	var content storedMail
-	var queued time.Time
-	var hasCustomer bool
-	err := s.cfg.DB.View(ctx, func(tx *store.Tx) error {
-		return tx.Get(`SELECT created_at, content, customer IS NOT NULL FROM mails WHERE id = ?`, id).
-			Scan(&queued, store.JSON(&content), &hasCustomer)
-	})
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		return nil // the mail was cancelled after it was queued
-	case err != nil:
-		return err
-	case !s.CanMail() || s.cfg.DB.Now().Sub(queued) > mailLifetime:
-		s.cfg.Log.Warn("discarding a mail that could not be sent in time", "id", id)
-	default:
-		if err := s.cfg.SMTP.send(ctx, id, content); errors.Is(err, errUndeliverable) {
-			s.cfg.Log.Warn("discarding a mail that cannot be delivered", "id", id, "err", err)
-		} else if err != nil {
-			return jobs.Unavailable(err)
-		}
+// Delivering reports whether a mail that is queued now is likely to be sent promptly.
+func (s *Service) Delivering(tx *store.Tx) (bool, error) {
+	outage, err := outside.OutageOf(tx, outside.Mail)
+	return s.CanMail() && outage.Failures == 0, err
+}
+
+// deleteMail deletes a mail, and reports whether it existed.
+func deleteMail(tx *store.Tx, id string) (bool, error) {
+	anonymous, err := store.All(tx, store.Column[bool], `DELETE FROM mails WHERE id = ? RETURNING customer IS NULL`, id)
+	if slices.Contains(anonymous, true) {
+		tx.Purge() // the recipient may have been erased
 	}
-	// Delete the mail even if the desk is shutting down, so that it is not sent again.
-	return s.cfg.DB.Update(context.WithoutCancel(ctx), func(tx *store.Tx) error {
-		if !hasCustomer {
-			tx.Purge() // the recipient may have been erased
+	return len(anonymous) > 0, err
+}
+
+// Expire ends the automatic attempts for old mail, and removes the data that is no longer needed.
+func (s *Service) Expire(ctx context.Context) error {
+	return s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
+		// Without a client, only the subject remains, which names nobody.
+		blanked, err := tx.ExecCount(`UPDATE mails SET content = json_object('subject', content ->> 'subject')
+			WHERE customer IS NULL AND useless_at <= ? AND content ->> 'to' IS NOT NULL`, tx.Now())
+		if blanked > 0 {
+			tx.Purge()
 		}
-		return tx.Exec(`DELETE FROM mails WHERE id = ?`, id)
+		return errors.Join(err,
+			tx.Exec(`UPDATE mails SET state = 'expired' WHERE state = 'waiting' AND give_up_at <= ?`, tx.Now()),
+			tx.Exec(`DELETE FROM mails WHERE give_up_at <= ? AND (state = 'rejected' OR useless_at IS NOT NULL)`,
+				tx.Now().Add(-listedFor)))
 	})
 }

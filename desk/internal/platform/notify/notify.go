@@ -6,12 +6,12 @@ import (
 	"log/slog"
 	"net/url"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
@@ -39,21 +39,22 @@ func (k Kind) Label() i18n.Message { return i18n.M("notify.kind." + string(k)) }
 // Config holds the dependencies of a Service.
 type Config struct {
 	DB   *store.DB
-	Jobs *jobs.Queue
 	URL  *url.URL     // public address of the portal
 	SMTP *SMTP        // nil if no mail is sent
-	Log  *slog.Logger // required with SMTP
+	Log  *slog.Logger // required by Run
 }
 
 // Service stores notifications and sends mail.
-type Service struct{ cfg Config }
+type Service struct {
+	cfg    Config
+	wakeup chan struct{}
 
-// New returns a service and registers its mail job.
-func New(cfg Config) *Service {
-	s := &Service{cfg: cfg}
-	cfg.Jobs.Handle(mailJob, s.deliver)
-	return s
+	mu            sync.Mutex // held during a conversation with the mail server
+	refusedInARow int        // mails that were refused at their first attempt, since the latest delivery
 }
+
+// New returns a service. Call Run to send mail.
+func New(cfg Config) *Service { return &Service{cfg: cfg, wakeup: make(chan struct{}, 1)} }
 
 // Event reports the current state of an object that concerns a client, such as a repair order or a recall.
 type Event struct {

@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"net/url"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/auth"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify/smtptest"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -25,6 +23,7 @@ type fixture struct {
 	t    *testing.T
 	db   *store.DB
 	smtp *smtptest.Server
+	now  *time.Time
 }
 
 var (
@@ -33,13 +32,18 @@ var (
 	stranger  = authz.Principal{Account: 3, Client: 2, Role: authz.Owner}
 )
 
-func setUp(t *testing.T) fixture {
+// setUp returns a service without its background loop, so that tests decide when mail is sent.
+func setUp(t *testing.T, options ...func(*notify.SMTPConfig)) fixture {
 	t.Parallel()
-	f := fixture{t: t, db: storetest.Open(t), smtp: smtptest.Start(t)}
-	logger := slog.New(slog.DiscardHandler)
-	queue := jobs.New(f.db, logger)
+	f := fixture{t: t, smtp: smtptest.Start(t), now: new(time.Now())}
+	f.db = storetest.OpenWithClock(t, func() time.Time { return *f.now })
+	for _, option := range options {
+		option(&f.smtp.Settings)
+	}
+	server, err := f.smtp.Settings.Parse()
+	f.must(err)
 	site := &url.URL{Scheme: "https", Host: "portal.example"}
-	f.Service = notify.New(notify.Config{DB: f.db, Jobs: queue, URL: site, SMTP: f.smtp.Config, Log: logger})
+	f.Service = notify.New(notify.Config{DB: f.db, URL: site, SMTP: server, Log: slog.New(slog.DiscardHandler)})
 	storetest.Update(t, f.db, func(tx *store.Tx) error {
 		err := tx.Exec(`INSERT INTO customers (name, phone, email) VALUES ('A', '', ''), ('B', '', '');
 			INSERT INTO clients (customer, kind) VALUES (1, 'company'), (2, 'owner');
@@ -51,9 +55,6 @@ func setUp(t *testing.T) fixture {
 		}
 		return err
 	})
-	var running sync.WaitGroup
-	running.Go(func() { queue.Run(t.Context()) })
-	t.Cleanup(running.Wait)
 	return f
 }
 
@@ -67,18 +68,24 @@ func (f fixture) post(customer int64, state string) {
 	})
 }
 
-func (f fixture) waitUntil(condition func() bool) {
+func (f fixture) must(err error) {
 	f.t.Helper()
-	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			f.t.Fatal("timed out")
-		}
+	if err != nil {
+		f.t.Fatal(err)
 	}
+}
+
+// pass advances the clock, and sends the mail that is then due.
+func (f fixture) pass(d time.Duration) {
+	f.t.Helper()
+	*f.now = f.now.Add(d)
+	_, err := f.SendDue(f.t.Context())
+	f.must(errors.Join(err, f.Expire(f.t.Context())))
 }
 
 func (f fixture) wantMails(text string, want int) {
 	f.t.Helper()
-	f.waitUntil(func() bool { return storetest.Value[int](f.t, f.db, `SELECT count(*) FROM mails`) == 0 })
+	f.pass(0)
 	if got := f.smtp.Matching(text); len(got) != want {
 		f.t.Errorf("got %d mails with %q, want %d: %v", len(got), text, want, got)
 	}
@@ -111,21 +118,14 @@ func TestOneMessagePerChangeOfState(t *testing.T) {
 	f.wantMails("collected", 0)
 }
 
-func TestMailServerFailures(t *testing.T) {
+func TestSaleCancelsWaitingMail(t *testing.T) {
 	f := setUp(t)
-	f.smtp.RefuseWith.Store(550)
-	f.post(1, "bounced")
-	f.wantMails("bounced", 0)
-
-	f.smtp.RefuseWith.Store(451)
-	f.post(1, "delayed")
-	f.waitUntil(func() bool { return f.smtp.Refusals.Load() > 1 })
-	f.smtp.RefuseWith.Store(0)
-	f.wantMails("delayed", 1)
-
-	f.smtp.RefuseWith.Store(451)
+	f.smtp.Refuse(smtptest.Recipient, "451")
 	f.post(1, "sold meanwhile")
+	f.pass(0)
+	f.smtp.Accept()
 	storetest.Update(t, f.db, func(tx *store.Tx) error { return tx.Exec(`DELETE FROM client_vehicles`) })
+	f.pass(time.Hour)
 	f.wantMails("sold meanwhile", 0)
 	f.wantListed(financier, 0)
 }
@@ -152,13 +152,13 @@ func FuzzParseSMTP(f *testing.F) {
 		"mail.example:25": false, "smtp://": false, "smtp://mail.example:70000": false, "http://mail.example": false,
 		"smtp://user@mail.example": false, "smtp://user:hunter2@mail.example": false,
 	} {
-		if _, err := notify.ParseSMTP(address, "", "desk@garage.example"); (err == nil) != valid {
+		if _, err := (notify.SMTPConfig{Server: address, From: "desk@garage.example"}).Parse(); (err == nil) != valid {
 			f.Errorf("%s: error %v, but valid is %t", address, err, valid)
 		}
 		f.Add(address)
 	}
 	f.Fuzz(func(t *testing.T, address string) {
-		_, err := notify.ParseSMTP(address, "", "desk@garage.example")
+		_, err := (notify.SMTPConfig{Server: address, From: "desk@garage.example"}).Parse()
 		if err != nil && (fault.Code(err) != "usage" || strings.Contains(err.Error(), "hunter2")) {
 			t.Errorf("%q: %v", address, err)
 		}

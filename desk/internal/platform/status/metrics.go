@@ -4,6 +4,9 @@ import (
 	"context"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
 var (
@@ -15,13 +18,21 @@ var (
 		"Signed records that are not on the log, by state: pending or refused.", []string{"state"}, nil)
 	taskMetric = prometheus.NewDesc("milepost_desk_task_failing",
 		"1 if the latest run of a periodic task failed, otherwise 0.", []string{"task"}, nil)
+	outsideMetric = prometheus.NewDesc("milepost_desk_outside_up",
+		"1 unless the latest request to the outside service failed.", []string{"service"}, nil)
+	mailMetric = prometheus.NewDesc("milepost_desk_mails",
+		"Undelivered mail, by state: waiting, rejected or expired.", []string{"state"}, nil)
+	webhookMetric = prometheus.NewDesc("milepost_desk_failed_webhooks",
+		"Webhook messages that are no longer retried automatically.", nil, nil)
 	logUpMetric = prometheus.NewDesc("milepost_desk_log_up",
 		"1 if a node responded to the last request, otherwise 0.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (s *Service) Describe(out chan<- *prometheus.Desc) {
-	for _, metric := range []*prometheus.Desc{jobsMetric, oldestJobMetric, recordsMetric, taskMetric, logUpMetric} {
+	for _, metric := range []*prometheus.Desc{
+		jobsMetric, oldestJobMetric, recordsMetric, taskMetric, logUpMetric, outsideMetric, mailMetric, webhookMetric,
+	} {
 		out <- metric
 	}
 }
@@ -31,6 +42,11 @@ func (s *Service) Collect(out chan<- prometheus.Metric) {
 	backlog, err := s.backlog(context.Background())
 	if err != nil {
 		out <- prometheus.NewInvalidMetric(jobsMetric, err)
+		return
+	}
+	services, err := store.Read(context.Background(), s.cfg.DB, s.outside)
+	if err != nil {
+		out <- prometheus.NewInvalidMetric(outsideMetric, err)
 		return
 	}
 	var oldest, logUp float64
@@ -49,6 +65,16 @@ func (s *Service) Collect(out chan<- prometheus.Metric) {
 	gauge(recordsMetric, float64(backlog.PendingRecords), "pending")
 	gauge(recordsMetric, float64(backlog.RefusedRecords), "refused")
 	gauge(logUpMetric, logUp)
+	gauge(mailMetric, float64(services.Mail.Waiting), string(notify.Waiting))
+	gauge(mailMetric, float64(services.Mail.Rejected), string(notify.Rejected))
+	gauge(mailMetric, float64(services.Mail.Expired), string(notify.Expired))
+	gauge(webhookMetric, float64(services.FailedWebhooks))
+	for _, service := range services.Working {
+		gauge(outsideMetric, 1, string(service))
+	}
+	for _, outage := range services.Outages {
+		gauge(outsideMetric, 0, string(outage.Service))
+	}
 	failing := map[string]float64{}
 	for _, failure := range s.cfg.Scheduler.Failures() {
 		failing[failure.Task] = 1

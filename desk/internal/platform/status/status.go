@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -23,6 +24,7 @@ type Config struct {
 	Scheduler *jobs.Scheduler
 	Log       *logclient.Client
 	Cluster   *cluster.Cluster
+	Services  []outside.Service // the configured services, apart from webhook destinations
 }
 
 // Service provides the status of the desk and its log. It is also a prometheus.Collector.
@@ -45,6 +47,7 @@ type Report struct {
 	*health.Overview
 	Backlog  Backlog
 	Failures []jobs.Failure // of periodic tasks
+	Outside  Outside
 }
 
 // Report queries every node.
@@ -56,6 +59,9 @@ func (s *Service) Report(ctx context.Context, p authz.Principal) (report Report,
 		return Report{}, err
 	}
 	report.Failures = s.cfg.Scheduler.Failures()
+	if report.Outside, err = store.Read(ctx, s.cfg.DB, s.outside); err != nil {
+		return Report{}, err
+	}
 	report.Backlog, err = s.backlog(ctx)
 	return report, err
 }

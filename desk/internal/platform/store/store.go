@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"crypto/aes"
 	"crypto/cipher"
@@ -10,11 +11,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -32,11 +33,15 @@ const FileName = "desk.db"
 // maxReaders limits concurrent read transactions. Each connection has its own page cache.
 const maxReaders = 8
 
+// busyTimeout is how long a statement waits for another connection's lock.
+const busyTimeout = 5 * time.Second
+
 // Config locates and unlocks a database.
 type Config struct {
 	Path string
 	Seed [32]byte         // seed of the member's desk key
 	Now  func() time.Time // defaults to time.Now
+	Log  *slog.Logger     // receives the progress of migrations; optional
 
 	// ReadOnly opens an existing database without migrating it, for example to back up a running desk.
 	ReadOnly bool
@@ -51,7 +56,7 @@ type DB struct {
 	readers *sql.DB
 	// The statements that have been compiled for the writer and for the readers.
 	writes, reads statementCache
-	purgeDue      atomic.Bool // the write-ahead log may still contain erased data
+	purger        purger
 }
 
 // Lock reserves a data directory for this process until unlock is called. Error code: desk_busy.
@@ -73,7 +78,9 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	db := &DB{cfg: cfg}
+	db.purger.db = db
 	if err := db.deriveKeys(); err != nil {
 		return nil, fmt.Errorf("derive the database keys: %w", err)
 	}
@@ -98,13 +105,16 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, db.classify(err)
 	}
 	if !cfg.ReadOnly {
-		db.purge(ctx) // the previous process may have crashed between an erasure and its purge
+		db.purger.request() // the previous process may have crashed between an erasure and its purge
 	}
 	return db, nil
 }
 
 // Close closes the database after all transactions have ended.
-func (db *DB) Close() error { return errors.Join(db.readers.Close(), db.writer.Close()) }
+func (db *DB) Close() error {
+	db.purger.close()
+	return errors.Join(db.readers.Close(), db.writer.Close())
+}
 
 // Now returns the time on the desk's clock.
 func (db *DB) Now() time.Time { return db.cfg.Now() }
@@ -164,15 +174,19 @@ func uri(path string) string {
 	return "file:" + escaped + "?vfs=xts&mode=rw&modeof=" + escaped
 }
 
-func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
-	settings := fmt.Sprintf(`PRAGMA hexkey = '%x'; PRAGMA busy_timeout = 5000; PRAGMA temp_store = memory;`, db.fileKey)
+// settings returns the statements that prepare a new connection.
+func (db *DB) settings(readOnly bool) string {
+	settings := fmt.Sprintf(`PRAGMA hexkey = '%x'; PRAGMA busy_timeout = %d;`, db.fileKey, busyTimeout.Milliseconds())
 	if readOnly {
 		// Every page that misses the cache must be decrypted again. The default cache is only 2 MB.
-		settings += `PRAGMA query_only = on; PRAGMA cache_size = -8192;`
-	} else {
-		settings += `PRAGMA journal_mode = wal; PRAGMA synchronous = full; PRAGMA foreign_keys = on;
-			PRAGMA secure_delete = on; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -16384;`
+		return settings + `PRAGMA query_only = on; PRAGMA cache_size = -8192;`
 	}
+	return settings + `PRAGMA journal_mode = wal; PRAGMA synchronous = full; PRAGMA foreign_keys = on;
+		PRAGMA secure_delete = on; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -16384;`
+}
+
+func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
+	settings := db.settings(readOnly) + `PRAGMA temp_store = memory;`
 	pool, err := driver.Open(uri(db.cfg.Path), func(conn *sqlite3.Conn) error { return conn.Exec(settings) })
 	if err != nil {
 		return nil, db.classify(err)
@@ -199,22 +213,6 @@ func (db *DB) classify(err error) error {
 func WrongKey(path string) error {
 	return fault.New("desk_key", path, "cannot decrypt the database with this desk key").
 		WithHint("restore desk.db and the member's desk key from the same backup")
-}
-
-// purge empties the write-ahead log. It cannot do so while a long read, such as a backup, is in progress. The next
-// Update then tries again.
-func (db *DB) purge(ctx context.Context) {
-	db.purgeDue.Store(false)
-	err := withConn(context.WithoutCancel(ctx), db.writer, func(conn *sqlite3.Conn) error {
-		if err := conn.BusyTimeout(100 * time.Millisecond); err != nil {
-			return err
-		}
-		_, _, err := conn.WALCheckpoint("main", sqlite3.CHECKPOINT_TRUNCATE)
-		return errors.Join(err, conn.BusyTimeout(5*time.Second))
-	})
-	if err != nil {
-		db.purgeDue.Store(true)
-	}
 }
 
 // Backup writes a consistent, encrypted copy of the database to a new file. Other transactions continue meanwhile.

@@ -76,6 +76,31 @@ func TestErasedDataIsUnreadableEvenWithTheKey(t *testing.T) {
 	}
 }
 
+func TestErasureDuringALongRead(t *testing.T) {
+	t.Parallel()
+	db, name := openTemp(t), []byte("Odile Exemple")
+	exec(t, db, `INSERT INTO settings VALUES ('customer', ?)`, string(name))
+	must(t, db.View(t.Context(), func(reader *Tx) error {
+		_, err := reader.Setting("customer")
+		must(t, db.Update(t.Context(), func(tx *Tx) error {
+			tx.Purge()
+			return tx.Exec(`DELETE FROM settings`)
+		}))
+		if _, decrypted := onDisk(t, db); !bytes.Contains(decrypted, name) {
+			t.Error("the read did not prevent the purge")
+		}
+		return err
+	}))
+	// No further write is needed to complete the erasure.
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		if _, decrypted := onDisk(t, db); !bytes.Contains(decrypted, name) {
+			return
+		} else if time.Now().After(deadline) {
+			t.Fatal("the erased name is still on disk")
+		}
+	}
+}
+
 func TestOpenRefusesWrongKeyAndNewerSchema(t *testing.T) {
 	db := openTemp(t)
 	exec(t, db, `INSERT INTO goose_db_version (version_id, is_applied) VALUES (9999, 1)`)

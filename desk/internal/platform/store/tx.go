@@ -51,11 +51,7 @@ func (db *DB) View(ctx context.Context, read func(*Tx) error) error {
 // Update runs the given function in a write transaction. It commits the transaction durably unless the function
 // returns an error.
 func (db *DB) Update(ctx context.Context, write func(*Tx) error) error {
-	err := db.transact(ctx, db.writer, &db.writes, nil, write)
-	if db.purgeDue.Load() {
-		db.purge(ctx)
-	}
-	return db.classify(err)
+	return db.classify(db.transact(ctx, db.writer, &db.writes, nil, write))
 }
 
 // Read is like DB.View for a callback that returns a value.
@@ -116,7 +112,7 @@ func (tx *Tx) Now() time.Time { return tx.now }
 func (tx *Tx) AfterCommit(callback func()) { tx.afterCommit = append(tx.afterCommit, callback) }
 
 // Purge marks the transaction as an erasure: after the commit, earlier row versions are removed from disk.
-func (tx *Tx) Purge() { tx.AfterCommit(func() { tx.db.purgeDue.Store(true) }) }
+func (tx *Tx) Purge() { tx.AfterCommit(tx.db.purger.request) }
 
 // prepare returns the compiled form of a query, which is valid for the rest of the transaction.
 func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {

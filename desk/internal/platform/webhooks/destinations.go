@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
@@ -55,6 +56,15 @@ func recordEvent(tx *store.Tx, by authz.Principal, action string, id int64) erro
 // Exists reports whether there is a destination with the given ID.
 func Exists(tx *store.Tx, id int64) (bool, error) {
 	return store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM webhook_destinations WHERE id = ?)`, id)
+}
+
+// Services returns the names under which the destinations' outages are reported.
+func Services(tx *store.Tx) (services []outside.Service, err error) {
+	ids, err := store.All(tx, store.Column[int64], `SELECT id FROM webhook_destinations ORDER BY id`)
+	for _, id := range ids {
+		services = append(services, outside.Webhook(id))
+	}
+	return services, err
 }
 
 // AllowedOrigins returns the origins on the operator's allow-list.
@@ -125,7 +135,7 @@ func (s *Service) Remove(ctx context.Context, by authz.Principal, id int64) erro
 		if inUse {
 			return form.Errors{"destination": i18n.M("webhooks.error.in_use")}
 		}
-		return errors.Join(
+		return errors.Join(outside.Forget(tx, outside.Webhook(id)),
 			tx.Exec(`DELETE FROM webhook_destinations WHERE id = ?`, id), recordEvent(tx, by, "webhook.removed", id))
 	})
 }
@@ -140,7 +150,7 @@ func (s *Service) Retry(ctx context.Context, by authz.Principal, id int64) error
 		return errors.Join(
 			tx.Exec(`UPDATE webhook_messages SET attempts = 0, failed = 0, run_at = 0
 				WHERE destination = ? AND attempts > 0`, id),
-			recordEvent(tx, by, "webhook.retried", id))
+			outside.Resume(tx, outside.Webhook(id)), recordEvent(tx, by, "webhook.retried", id))
 	})
 }
 

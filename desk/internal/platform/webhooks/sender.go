@@ -9,13 +9,18 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
+	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/backoff"
 )
 
 const (
@@ -29,6 +34,11 @@ var retryDelays = []time.Duration{
 	5 * time.Second, 30 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour, 5 * time.Hour,
 	10 * time.Hour, 14 * time.Hour, 20 * time.Hour, 24 * time.Hour,
 }
+
+var errUnlisted = outside.Unreachable("no request was sent", errNotAllowed)
+
+// destinationPauses applies to all messages of a failing destination, so that a backlog does not flood it.
+var destinationPauses = backoff.Policy{First: 5 * time.Second, Max: 15 * time.Minute}
 
 // Message is an event that has not been delivered to its destination yet.
 type Message struct {
@@ -111,8 +121,9 @@ func (s *Service) drain(ctx context.Context, d Destination) error {
 	for {
 		due, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) ([]Message, error) {
 			return store.All(tx, scanMessage, `SELECT `+messageColumns+` FROM webhook_messages
-				WHERE destination = (SELECT id FROM webhook_destinations WHERE id = ? AND NOT stopped)
-				AND failed = 0 AND run_at <= ? ORDER BY run_at, id LIMIT 1`, d.ID, tx.Now())
+				WHERE destination = (SELECT id FROM webhook_destinations WHERE id = ?1 AND NOT stopped)
+				AND NOT EXISTS (SELECT 1 FROM outages WHERE service = ?3 AND retry_at > ?2)
+				AND failed = 0 AND run_at <= ?2 ORDER BY run_at, id LIMIT 1`, d.ID, tx.Now(), outside.Webhook(d.ID))
 		})
 		if err != nil || len(due) == 0 {
 			return err
@@ -126,7 +137,7 @@ func (s *Service) drain(ctx context.Context, d Destination) error {
 // attempt sends a message, and deletes it on success. The status is 0 if there was no response.
 func (s *Service) attempt(ctx context.Context, d Destination, m Message) (status int, err error) {
 	if !s.cfg.Allow.allowsURL(d.URL) {
-		return 0, errNotAllowed
+		return 0, errUnlisted // the Source must not prepare data that cannot be sent
 	}
 	source := s.sources[m.Type]
 	var secret []byte
@@ -149,7 +160,10 @@ func (s *Service) attempt(ctx context.Context, d Destination, m Message) (status
 				return err
 			}
 		}
-		return tx.Exec(`DELETE FROM webhook_messages WHERE id = ?`, m.row)
+		if status != 0 {
+			err = outside.Forget(tx, outside.Webhook(d.ID))
+		}
+		return errors.Join(err, tx.Exec(`DELETE FROM webhook_messages WHERE id = ?`, m.row))
 	})
 }
 
@@ -181,13 +195,13 @@ func (s *Service) post(ctx context.Context, target string, secret []byte, event 
 		err = withURL.Err // the URL may contain a token, which must not reach the diagnostic log
 	}
 	if err != nil {
-		return 0, nil, err
+		return 0, nil, outside.Unreachable("no response", err)
 	}
 	defer response.Body.Close()
 	// The response is never stored, because it may repeat personal data.
 	io.CopyN(io.Discard, response.Body, maxResponseBytes)
 	if status = response.StatusCode; status < http.StatusOK || status >= http.StatusMultipleChoices {
-		return status, nil, fmt.Errorf("HTTP %d", status)
+		return status, nil, outside.Refused(response, s.cfg.DB.Now())
 	}
 	return status, response.Header, nil
 }
@@ -196,9 +210,10 @@ func (s *Service) post(ctx context.Context, target string, secret []byte, event 
 func (s *Service) postpone(ctx context.Context, m Message, status int, failure error) error {
 	gone := status == http.StatusGone
 	failed := gone || m.Attempts >= len(retryDelays)
-	delay := retryDelays[min(m.Attempts, len(retryDelays)-1)]
+	delay := backoff.Extend(retryDelays[min(m.Attempts, len(retryDelays)-1)], failure)
 	err := s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
 		return errors.Join(
+			reportFailure(tx, m.Destination, status, failure),
 			tx.Exec(`UPDATE webhook_destinations SET stopped = ? WHERE id = ?`, gone, m.Destination),
 			tx.Exec(`UPDATE webhook_messages SET attempts = attempts + 1, failed = ?, run_at = ?, last_error = ?
 				WHERE id = ?`, failed, tx.Now().Add(delay), fmt.Sprintf("%.200s", failure), m.row))
@@ -207,4 +222,13 @@ func (s *Service) postpone(ctx context.Context, m Message, status int, failure e
 		s.cfg.Log.Error("desk job failed", "kind", "webhook", "key", m.ID, "err", failure)
 	}
 	return err
+}
+
+// reportFailure records an outage, unless the failure concerns only one message or arose on the desk.
+func reportFailure(tx *store.Tx, destination int64, status int, failure error) error {
+	aboutMessage := []int{http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity}
+	if slices.Contains(aboutMessage, status) || !strings.HasPrefix(fault.Code(failure), "outside_") {
+		return nil
+	}
+	return outside.Report(tx, outside.Webhook(destination), destinationPauses, failure)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/outside"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 )
@@ -101,14 +102,14 @@ func TestRetriesAndTheFailedList(t *testing.T) {
 	for _, delay := range retryDelays {
 		send(s, http.StatusTemporaryRedirect, 1) // the redirect is not followed
 		send(s, http.StatusOK, 0)
-		now = now.Add(delay)
+		now = now.Add(delay + delay/4 + destinationPauses.Max*5/4) // allows for the jitter
 	}
 	if failure := send(s, http.StatusBadGateway, 1)[0]; !failure.Failed || failure.LastError != "HTTP 502" {
 		t.Errorf("after the last attempt: %+v", failure)
 	}
 
 	must(t, s.Retry(t.Context(), admin, 1))
-	if failure := send(newService(t, db), http.StatusOK, 0)[0]; failure.LastError != errNotAllowed.Error() {
+	if failure := send(newService(t, db), http.StatusOK, 0)[0]; failure.LastError != errUnlisted.Error() {
 		t.Errorf("after the operator removed the origin: %+v", failure)
 	}
 
@@ -120,6 +121,41 @@ func TestRetriesAndTheFailedList(t *testing.T) {
 	must(t, s.Retry(t.Context(), admin, 1))
 	if failures := send(s, http.StatusNoContent, 1); len(failures) > 0 {
 		t.Errorf("after a successful attempt: %+v", failures)
+	}
+}
+
+func TestFailingDestinationIsLeftAlone(t *testing.T) {
+	var status, requests atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1); status.Load() == http.StatusTooManyRequests {
+			w.Header().Set("Retry-After", "3600")
+		}
+		w.WriteHeader(int(status.Load()))
+	}))
+	defer server.Close()
+	now := time.Now()
+	db := storetest.OpenWithClock(t, func() time.Time { return now })
+	s := newService(t, db, server.URL)
+	subscribe(t, s, server.URL)
+	for range 3 {
+		storetest.Update(t, db, change.Publish)
+	}
+	for i, step := range []struct {
+		wait             time.Duration
+		status, requests int64
+		outages          int
+	}{
+		{0, http.StatusUnprocessableEntity, 1, 0}, // concerns only the first message
+		{0, http.StatusTooManyRequests, 1, 1},
+		{59 * time.Minute, http.StatusOK, 0, 1},
+		{time.Minute, http.StatusOK, 3, 0},
+	} {
+		now = now.Add(step.wait)
+		status.Store(step.status)
+		must(t, s.drain(t.Context(), storetest.Read(t, db, allDestinations)[0]))
+		if sent, outages := requests.Swap(0), storetest.Read(t, db, outside.Outages); sent != step.requests || len(outages) != step.outages {
+			t.Errorf("step %d: %d requests, outages %+v", i, sent, outages)
+		}
 	}
 }
 

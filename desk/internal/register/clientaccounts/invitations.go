@@ -43,8 +43,13 @@ func (i inviter) invite(tx *store.Tx, id int64, person auth.Identity, access aut
 		Client: id, To: person.Email, Language: i.language,
 		Subject:    i18n.M("invitation.subject", "host", i.host.LegalName),
 		Paragraphs: []i18n.Message{i18n.M("invitation.body", "host", i.host.LegalName), i18n.Raw(link)},
+		ValidFor:   auth.InvitationLifetime,
 	})
-	return Invitation{Name: person.Name, Link: link, Mailed: s.Notify.CanMail() && person.Email != ""}, err
+	if err != nil {
+		return Invitation{}, err
+	}
+	delivering, err := s.Notify.Delivering(tx)
+	return Invitation{Name: person.Name, Link: link, Mailed: delivering && person.Email != ""}, err
 }
 
 // maxOpenInvitations limits each client's unused invitations, so that a client cannot use them to send spam.
@@ -74,6 +79,7 @@ func (s *Service) RequestReset(ctx context.Context, email string) error {
 		return s.Notify.Send(tx, notify.Mail{
 			Client: user.Client, Account: user.Account, To: user.Email, Language: user.Language,
 			Subject: i18n.M("reset.title"), Paragraphs: []i18n.Message{i18n.M("reset.mail"), i18n.Raw(link)},
+			ValidFor: auth.ResetLifetime,
 		})
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
@@ -61,7 +59,7 @@ type fixture struct {
 }
 
 func attach(t testing.TB, db *store.DB) fixture {
-	notifications := notify.New(notify.Config{DB: db, Jobs: jobs.New(db, slog.New(slog.DiscardHandler))})
+	notifications := notify.New(notify.Config{DB: db})
 	calendar := &cases.Calendar{Zone: "America/New_York", Weekend: []int64{6, 7}, DaysOff: []string{"2027-03-09"}}
 	return fixture{
 		t: t, ctx: t.Context(),

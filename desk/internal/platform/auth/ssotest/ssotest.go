@@ -95,11 +95,18 @@ func (p *Provider) serveToken(w http.ResponseWriter, r *http.Request) {
 	request := p.requests[r.FormValue("code")]
 	id, secret, _ := r.BasicAuth()
 	challenge := oauth2.S256ChallengeFromVerifier(r.FormValue("code_verifier"))
-	if id != ClientID || secret != ClientSecret || challenge != request.Get("code_challenge") {
+	if id != ClientID || secret != ClientSecret {
+		http.Error(w, "invalid_client", http.StatusUnauthorized)
+		return
+	}
+	if challenge != request.Get("code_challenge") {
 		http.Error(w, "invalid_grant", http.StatusBadRequest)
 		return
 	}
 	claims := Claims{"iss": p.URL, "aud": id, "nonce": request.Get("nonce"), "exp": time.Now().Add(time.Hour).Unix()}
+	if claims["iat"] = time.Now().Unix(); request.Has("max_age") {
+		claims["auth_time"] = claims["iat"]
+	}
 	maps.Copy(claims, p.claims)
 	payload, err := json.Marshal(claims)
 	if err != nil {

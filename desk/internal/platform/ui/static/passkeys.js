@@ -9,6 +9,20 @@ if (window.PublicKeyCredential?.parseCreationOptionsFromJSON) {
     return response;
   };
 
+  const base64url = (data) => {
+    const bytes = ArrayBuffer.isView(data) ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength) : new Uint8Array(data);
+    return btoa(String.fromCharCode(...bytes)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  };
+
+  // serialise avoids the credential's toJSON, which throws for the objects that some password managers return.
+  const serialise = (credential) => {
+    const response = { transports: credential.response.getTransports?.() };
+    for (const name of ['clientDataJSON', 'attestationObject', 'authenticatorData', 'signature', 'userHandle']) {
+      if (credential.response[name]) response[name] = base64url(credential.response[name]);
+    }
+    return JSON.stringify({ id: credential.id, rawId: base64url(credential.rawId), type: credential.type, response });
+  };
+
   // offer reveals a section whose button runs a WebAuthn ceremony. The ceremony returns the URL to open next.
   const offer = (id, ceremony) => {
     const section = document.getElementById(id);
@@ -31,7 +45,7 @@ if (window.PublicKeyCredential?.parseCreationOptionsFromJSON) {
   offer('passkey', async (section) => {
     const options = await (await post('/passkey')).json();
     const publicKey = PublicKeyCredential.parseRequestOptionsFromJSON(options.publicKey);
-    await post('/passkey/used', JSON.stringify(await navigator.credentials.get({ publicKey })));
+    await post('/passkey/used', serialise(await navigator.credentials.get({ publicKey })));
     return section.dataset.next;
   });
 
@@ -39,7 +53,7 @@ if (window.PublicKeyCredential?.parseCreationOptionsFromJSON) {
     const form = section.closest('form');
     const options = await (await post('/passkey/new', form && textFields(form))).json();
     const publicKey = PublicKeyCredential.parseCreationOptionsFromJSON(options.publicKey);
-    const response = await post('/passkey/made', JSON.stringify(await navigator.credentials.create({ publicKey })));
+    const response = await post('/passkey/made', serialise(await navigator.credentials.create({ publicKey })));
     return response.text();
   });
 }
