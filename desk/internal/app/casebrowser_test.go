@@ -97,13 +97,13 @@ func TestClaimInABrowser_Long(t *testing.T) {
 	b.send("decide", refusal,
 		"line0", "no", "line1", "no", "reason", "maintenance_missed", "why", "The service at 30,000 km is missing.")
 
-	waitForTask(p.clerk, "/", msg("case.task.warranty.appealed"))
+	waitForTask(p.clerk, msg("case.task.warranty.appealed"))
 	b.visit(p.clerk, claim, msg("case.deadline.working_days"))
 	b.send("appeal", msg("case.statement.warranty.appealed"), "why", "It was done in Turin.", "file:examination",
 		evidencePDF)
 	// The person who decided the claim cannot also decide the appeal.
 	waitForCase(p.support, "/cases", msg("agenda.others"), msg("case.task.warranty.appeal_decided"))
-	waitForTask(second, "/", msg("case.task.warranty.appeal_decided"))
+	waitForTask(second, msg("case.task.warranty.appeal_decided"))
 	b.visit(second, claim, msg("case.next.mine"))
 	b.send("decide", msg("case.next.others", "task", msg("case.task.warranty.job_report")), "outcome", "granted",
 		"reasons", "The invoice proves it.")
@@ -191,7 +191,7 @@ func TestOverdueAppeal_Long(t *testing.T) {
 	p.log.Advance(12 * 24 * time.Hour)
 	arbitrator.SignIn()
 	p.clerk.SignIn()
-	waitForCase(arbitrator, "/", msg("agenda.overdue"), msg("case.task.warranty.appeal_decided"))
+	waitForCase(arbitrator, "/cases", msg("agenda.overdue"), msg("case.task.warranty.appeal_decided"))
 	p.clerk.Get(claim).Shows(msg("case.deadline.passed"),
 		msg("list.or", "first", manufacturersSupport, "last", msg("case.party.any_arbitrator")))
 

@@ -117,9 +117,10 @@ func buyersClient(t *testing.T, u *desktest.User, vin string) *client.Client {
 	return anonymous
 }
 
-// waitForTask waits until a list has exactly one case for the user, with the given next step.
-func waitForTask(u *desktest.User, path, task string) {
-	waitForCase(u, path, msg("agenda.mine"), task)
+// waitForTask waits until exactly one case awaits the user, with the given next step, and checks that Today lists it.
+func waitForTask(u *desktest.User, task string) {
+	waitForCase(u, "/cases", msg("agenda.mine"), task)
+	u.Get("/").Section(msg("today.attention")).Row(task).URL(`^/cases/`)
 }
 
 // waitForCase waits until there is exactly one case under a heading, with the given next step.

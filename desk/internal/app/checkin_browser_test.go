@@ -21,7 +21,8 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 
 	// The first visit needs no mouse.
 	b.Open("/visit")
-	b.TabTo("#vin", strings.ToLower(vin))
+	b.Wait(`document.activeElement.id === "vin"`)
+	b.Press(strings.ToLower(vin))
 	b.See(msg("visit.first"))
 	b.TabTo("#km", "84210")
 	b.TabTo("[name=plate]", "AB-123-CD")
@@ -77,7 +78,7 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	b.See(msg("visit.accepted.hint"))
 	b.See(msg("visit.files.count", "count", "2"))
 	b.Inspect("visit-saved")
-	ada.Get("/").Shows(msg("today.workshop.empty")).Lacks(msg("outbox.visit_draft"))
+	ada.Get("/").Lacks("AB-123-CD", msg("outbox.visit_draft"))
 
 	// Typing into a visit that was finished in another tab leads to a separate draft.
 	edit := ada.CheckIn(desktest.VIN(2), "5000").Path + "?go=on"

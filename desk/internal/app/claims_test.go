@@ -150,7 +150,8 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 			Shows(msg("claim.statement.approved_lines", "lines", "Pump (1,200.00 EUR)"),
 				msg("claim.statement.refused_lines"))
 		p.clerk.Get(filed.Path).Shows(msg("case.deadline.appeal")).Form("amount=1,200.00 EUR")
-		p.clerk.WaitFor("/", msg("case.deadline.appeal"))
+		p.clerk.WaitFor("/cases", msg("case.deadline.appeal"))
+		p.clerk.Get("/").Shows(msg("case.todo.appeal"))
 		return filed.Path
 	}
 

@@ -39,7 +39,7 @@ func TestDamageIsClaimedAndAppealedThroughTheDealer(t *testing.T) {
 	report := reported.Path
 	s.manager.Post(report, reported.Form("do=note", "do", "appeal", "text", "Early")).Shows(msg("damage.appeal.closed"))
 
-	s.clerk.Get("/").Shows(msg("damage.today", "count", "1"))
+	s.clerk.Get("/").Shows(msg("damage.today", "client", "Colis Express")).URL("^" + report + "$")
 	s.clerk.Get("/damage").Shows("Colis Express", msg("damage.waiting"))
 	draft := s.clerk.Post(report+"/claim", s.clerk.Get(report).Form("do=claim"))
 	filed := sendCaseForm(s.clerk, s.card+"/open/claim", draft.Form("do=claim"),

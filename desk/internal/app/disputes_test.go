@@ -87,9 +87,9 @@ func TestDisputeIsAppealed(t *testing.T) {
 		"first", "Garage de Lyon (example), Officina di Torino (example)", "last", "Example Motors (example)")
 	takeStep(arbitrator, dispute, "decide", findings...).
 		Shows(msg("case.waiting_for", "parties", everyone), finding("dispute.finding.not_actual"))
-	waitForTask(author, "/cases", msg("case.task.dispute.appealed"))
+	waitForTask(author, msg("case.task.dispute.appealed"))
 	takeStep(author, dispute, "appeal", "why", "The photo was ignored.", "file:examination", evidencePDF)
-	waitForTask(appeals, "/", msg("case.task.dispute.appeal_decided"))
+	waitForTask(appeals, msg("case.task.dispute.appeal_decided"))
 	takeStep(appeals, dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "granted",
 		"reasons", "See the photo.").
 		Lacks(msg("case.next.mine"), msg("case.next.others")).Shows(finding("dispute.finding.actual"))

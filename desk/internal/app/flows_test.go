@@ -93,9 +93,13 @@ func TestSurveyHandOverAndWithdrawalInBrowser_Long(t *testing.T) {
 	b.Wait(`!!document.querySelector('a[href="/inbox/1"]')`)
 	d.Drain()
 	open(admin, "/flows", msg("flows.rows", "rows", "1"))
-	b.Wait(`document.querySelectorAll(".flow-chart path").length === 24`)
+	matrix := admin.Get("/flows").Section(msg("flows.matrix"))
+	if links := matrix.URLs(`^/flows/.+`); len(links) != 24 {
+		t.Errorf("the matrix has %d flows", len(links))
+	}
+	matrix.Row(msg("flows.matrix.delivered")).Link(msg("flows.matrix.delivered")).URL("^" + surveyFlow + "$")
 	b.Inspect("flows")
-	open(admin, "/webhooks", msg("webhooks.failures"))
+	open(admin, "/webhooks", msg("webhooks.title"))
 	b.Inspect("webhooks")
 	open(afterSales, "/", msg("flows.deliveries"))
 	b.Click(`a[href="/inbox/1"]`)

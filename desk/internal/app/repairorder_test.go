@@ -79,8 +79,8 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada.Post("/visit", booking).Shows(msg("repair.error.appointment"))
 	path := ada.SaveVisit(desktest.Set(booking, "expected", "2099-03-02")).
 		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
-	ada.Get("/").Lacks(msg("outbox.visit_draft")).
-		Row("AB-123-CD", "Odile Exemple", msg("repair.stage.booked"), "2 March 2099")
+	ada.Get("/").Lacks(msg("outbox.visit_draft")).Section(msg("board.lane.expected")).Shows("AB-123-CD", "Odile Exemple")
+	ada.Get("/orders").Row("AB-123-CD", "Odile Exemple", msg("repair.stage.booked"), "2 March 2099")
 	wantFields(t, ada.Get("/visit"), "rate", "83,70", "vat", "20")
 	edit := func(u *desktest.User, fields ...string) url.Values {
 		return desktest.Set(u.Get(path+"?go=on").Form("editor", "do", "save"), fields...)
@@ -129,10 +129,13 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	mechanic.SaveVisit(edit(mechanic, "work0", "Front brakes"))
 	ada.Post(path+"/finish", reviewed).WantStatus(http.StatusConflict)
 	postConcurrently(t, ada, path+"/finish", ada.Get(path+"/review").Form("revision"), path)
-	ada.Get("/").Row(msg("repair.stage.ready"), "OR-7")
+	ada.Get("/orders").Row(msg("repair.stage.ready"), "OR-7")
+	ada.Get("/").Section(msg("board.lane.ready")).URL("^" + path + "$")
 	setStage(ada, path, visits.InProgress).WantStatus(http.StatusConflict)
 	wantTotals(setStage(ada, path, visits.Collected))
 	ada.Get("/").Lacks(vin)
+	ada.Get("/orders").Lacks("OR-7")
+	ada.Get("/orders?stage=finished").Row(msg("repair.stage.collected"), "OR-7").URL("^" + path + "$")
 
 	wantProgress(t, d, vin, "booked 2099-03-02", "diagnosing", "awaiting_approval", "awaiting_parts 2099-03-09",
 		"in_progress 2099-03-09", "ready", "collected")
@@ -166,7 +169,7 @@ func TestClientBooksAndApproves(t *testing.T) {
 	}
 	d.Drain()
 	for sort, first := range map[string]string{"due": noShow, "-due": id, "vehicle": id} {
-		if got := ada.Get("/?sort_open=" + sort).URL(`^/visit/(.+)`); got != first {
+		if got := ada.Get("/orders?sort_open=" + sort).URL(`^/visit/(.+)`); got != first {
 			t.Errorf("sorted by %s, the first order is %s, want %s", sort, got, first)
 		}
 	}

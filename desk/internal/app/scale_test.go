@@ -134,7 +134,7 @@ func scaleRequests() []scaleRequest {
 		return scaleRequest{name, func(int) (string, string) { return path, want }}
 	}
 	searchFor := func(name, want string, query func(n int) string) scaleRequest {
-		return scaleRequest{name, func(n int) (string, string) { return "/cars?q=" + url.QueryEscape(query(n)), want }}
+		return scaleRequest{name, func(n int) (string, string) { return "/search?q=" + url.QueryEscape(query(n)), want }}
 	}
 	const fullPage = `rel="next"`
 	return []scaleRequest{
@@ -143,14 +143,17 @@ func scaleRequests() []scaleRequest {
 		searchFor("search-phone", "/customers/", func(n int) string { return generatedVehicle(n).Phone }),
 		searchFor("search-vin-end", "/cars/", func(n int) string { return generatedVehicle(n).VIN[11:] }),
 		searchFor("search-vin-middle", "/cars/", func(n int) string { return generatedVehicle(n).VIN[7:15] }),
-		searchFor("search-order", "/cars/", func(n int) string { return generatedOrder(n, 1) }),
-		fixed("search-common-vin", "/cars?q=VF1", fullPage),
-		fixed("search-common-name", "/cars?q=mar", fullPage),
-		fixed("search-no-match", "/cars?q=nobody", i18n.M("search.no_match").String()),
+		searchFor("search-order", "/visit/", func(n int) string { return generatedOrder(n, 1) }),
+		fixed("search-common-vin", "/search?q=VF1", fullPage),
+		fixed("search-common-name", "/search?q=mar", fullPage),
+		fixed("search-no-match", "/search?q=nobody", i18n.M("search.no_match").String()),
 		fixed("vehicles", "/cars", fullPage),
 		fixed("customers", "/customers", fullPage),
 		fixed("cases", "/cases", fullPage),
-		fixed("today", "/", fullPage),
+		fixed("suggestions", "/search/suggestions?q=mar", "/customers/"),
+		fixed("today", "/", "/orders?stage="),
+		fixed("orders", "/orders", fullPage),
+		fixed("orders-finished", "/orders?stage=finished", fullPage),
 		fixed("people", "/people", fullPage),
 		fixed("account", "/account", "Ada"),
 		{"customer", func(n int) (string, string) { return fmt.Sprintf("/customers/%d", n+1), generatedVehicle(n).VIN }},

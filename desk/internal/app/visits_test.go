@@ -207,7 +207,8 @@ func TestOpenVisitsStayListed(t *testing.T) {
 		return nil
 	})
 	ada.SignIn()
-	next := ada.Get("/").Lacks(desktest.VIN(1)).Link(msg("list.next")).Attr("href")
+	all := ada.Get("/").Section(msg("board.lane.diagnosing")).Link(msg("board.all")).Attr("href")
+	next := ada.Get(all).Lacks(desktest.VIN(1)).Link(msg("list.next")).Attr("href")
 	ada.Get(next).Shows(desktest.VIN(1))
 	ada.Post(oldest+"/slip", desktest.Set(nil, "km", "84211")).Shows(msg("visit.correct.closed"))
 	ada.Post(oldest+"/close", nil).WantStatus(http.StatusOK)

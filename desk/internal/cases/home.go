@@ -30,9 +30,12 @@ func (a *Area) todos(r *ui.Request) (ui.Todos, error) {
 		if item.Plate == "" && item.Vehicle != "" {
 			details = append(details, i18n.Raw(item.VIN))
 		}
+		if details = append(details, dueCell(item).Text); item.Appeal != nil {
+			details = append(details, i18n.M("case.todo.appeal", "day", i18n.Date(item.Appeal.At)))
+		}
 		return ui.Todo{
 			Tone: item.Tone(), Text: item.Task, Plate: item.Plate, URL: item.URL, Action: i18n.M("todo.review"),
-			Detail: i18n.Join(append(details, dueCell(item).Text)...),
+			Detail: i18n.Join(details...),
 		}
 	}), err
 }

@@ -22,24 +22,24 @@ var msg = desktest.Msg
 // waitingWork is text that each role's first page must show.
 var waitingWork = map[string][]string{
 	"reception": {
-		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("repair.stage.booked"),
+		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("board.arrives_today"),
 		msg("damage.today", "count", "3"),
 	},
-	"mechanic": {"Renault Scenic", msg("repair.stage.in_progress")},
+	"mechanic": {"Renault Scenic", msg("board.due_today")},
 	"owner":    {vin(3), msg("portal.repair.awaiting_approval")},
 	"fleet_client": {
 		msg("fleet.headline", "count", "40"), "Van 1", msg("repair.stage.awaiting_approval"), msg("fleet.tile.rate"),
 	},
 	"parts_buyer":                {"PO-", msg("parts.state.awaiting_approval")},
-	"manufacturer":               {msg("agenda.mine"), vin(2), msg("recall.progress", "done", "0", "total", "3")},
+	"manufacturer":               {vin(2), msg("recall.progress", "done", "0", "total", "3")},
 	"appeals":                    {msg("agenda.mine"), vin(claimAppealed)},
-	"warranty_payments":          {msg("agenda.mine") + " (1)", vin(claimPayable)},
+	"warranty_payments":          {msg("todo.review"), vin(claimPayable)},
 	"manufacturer_administrator": {msg("flows.rows", "rows", "2")},
 	"appeal_arbitrator":          {vin(clocked)},
 	"inspector":                  {vin(3), msg("follow_up.inspection")},
 	"insurer":                    {vin(7), msg("follow_up.recovery")},
 	"lessor":                     {vin(4), msg("follow_up.lease-end")},
-	"arbitrator":                 {msg("agenda.mine") + " (1)", vin(clocked)},
+	"arbitrator":                 {msg("todo.review"), vin(clocked)},
 	"auditor":                    {"Officina di Torino"},
 	"aftersales": {
 		msg("flows.route", "from", msg("function.research"), "to", msg("function.marketing")),

@@ -115,3 +115,21 @@ func stageBadge(stage visits.Stage) ui.Cell {
 	}
 	return ui.Cell{Tone: cmp.Or(tones[stage], "none"), Text: stage.Label()}
 }
+
+// todos lists the orders about which staff must speak to the customer.
+func (p visitPages) todos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(authz.EnterVisits) {
+		return ui.Todos{}, nil
+	}
+	page, err := p.Visits.InWorkshop(r.Context(), r.Principal, visits.ListFilter{Troubled: true, Limit: ui.MaxTodos})
+	return ui.FirstTodos(page, ui.Link{Label: i18n.M("orders.title"), URL: "/orders"}, func(order visits.Row) ui.Todo {
+		todo := ui.Todo{
+			Tone: "warn", Text: i18n.M("repair.declined"), Plate: order.Plate, URL: order.Path(),
+			Detail: i18n.Join(i18n.Raw(order.Title()), i18n.Raw(order.Customer)),
+		}
+		if order.Flagged {
+			todo.Tone, todo.Text = "bad", i18n.M("repair.flagged")
+		}
+		return todo
+	}), err
+}

@@ -35,6 +35,7 @@ func Visits(a *Area) platform.Feature {
 			Finders: []ui.Finder{
 				{Position: 30, Name: "orders", Title: i18n.M("orders.title"), Permission: authz.EnterVisits, Find: p.find},
 			},
+			Todos: []ui.TodoSource{p.todos},
 			Setup: []ui.SetupSource{p.setup},
 		},
 		Data: privacy.Data{

@@ -3,6 +3,7 @@ package segments
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -70,6 +71,11 @@ func TestOutcomesUseOnlyVisibleFactsInThePeriod(t *testing.T) {
 	f.wantResults(everything, Groups{4, 0}, noVisits, contacted("service", 0, 0), contacted("sale", 1, 1), noOrders)
 	f.now = f.now.AddDate(0, 0, 39)
 	f.wantResults(everything, Groups{4, 0}, noVisits, contacted("service", 1, 1), contacted("sale", 3, 4), noOrders)
+	results, err := f.Measure(t.Context(), admin, everything)
+	f.must(err)
+	if want := (map[string]Groups{"2027-03-02": {1, 0}, "2027-03-05": {3, 0}}); !maps.Equal(results.FirstResponses, want) {
+		t.Errorf("the first responses are %v, want %v", results.FirstResponses, want)
+	}
 
 	f.wantResults(campaign, Groups{4, 0}, contacted("sale", 0, 0), noOrders)
 	f.deliver("sales-marketing", "aftersales-marketing")

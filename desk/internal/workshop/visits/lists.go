@@ -17,7 +17,7 @@ type Row struct {
 	State                                            State
 	Work                                             string // the first line of work, or else the notes
 	Flagged                                          bool
-	Declined                                         bool // the customer declined the estimate
+	Declined                                         bool // the customer declined the estimate, and staff have not moved the order on
 }
 
 // Path returns the URL path of the order's page.
@@ -68,7 +68,7 @@ func scanRow(row store.Row) (r Row, err error) {
 	var decision Decision
 	err = row.Scan(&r.ID, &r.State, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, store.JSON(&decision),
 		&r.Work, &r.VehicleName, &r.Plate, &r.Customer)
-	r.Declined = decision.Revision > 0 && !decision.Approved
+	r.Declined = decision.Revision > 0 && !decision.Approved && r.Stage == Diagnosing
 	return r, err
 }
 
@@ -78,10 +78,11 @@ func (s *Service) rows(ctx context.Context, query store.Query) (store.Page[Row],
 
 // ListFilter selects and orders the current orders.
 type ListFilter struct {
-	Stages []Stage // all if empty
-	Sort   store.Sort
-	After  string
-	Limit  int // defaults to store.PageSize
+	Stages   []Stage // all if empty
+	Troubled bool    // only orders that are flagged, or whose estimate was declined
+	Sort     store.Sort
+	After    string
+	Limit    int // defaults to store.PageSize
 }
 
 // InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
@@ -91,6 +92,10 @@ func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, f ListFilt
 		isCurrent+" AND (? OR stage IN (SELECT value FROM json_each(?)))", len(f.Stages) == 0, store.JSON(&f.Stages))
 	if err != nil {
 		return store.Page[Row]{}, err
+	}
+	if f.Troubled {
+		query.Where += ` AND (flagged OR state = 'open' AND stage = 'diagnosing' AND decision ->> 'revision' > 0
+			AND decision ->> 'approved' IS NULL)`
 	}
 	query.After, query.Limit = f.After, f.Limit
 	return s.rows(ctx, query.Sorted(f.Sort, sortable))
