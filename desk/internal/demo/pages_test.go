@@ -69,6 +69,9 @@ func shapesOf(kind string, document *html.Node) (shapes []string) {
 func (v *visitor) walk(paths []string, requested func(*http.Request)) (pages []foundPage) {
 	const objectsOfAKind = 3
 	tried, queued, shapes := map[string]int{}, map[string]bool{}, map[string]bool{}
+	for _, path := range paths {
+		queued[path] = true
+	}
 	for starts := len(paths); len(paths) > 0; paths, starts = paths[1:], starts-1 {
 		response, err := v.client.Get(v.site + paths[0])
 		desktest.Must(v.t, err)

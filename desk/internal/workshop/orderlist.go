@@ -61,7 +61,7 @@ func (p visitPages) list(r *ui.Request) (err error) {
 func orderTitle(order visits.Row) i18n.Message {
 	switch {
 	case order.Order != "":
-		return i18n.M("visit.order.number", "number", order.Order)
+		return i18n.M("orders.number", "number", order.Order)
 	case order.Stage == visits.Booked:
 		return i18n.M("orders.booking")
 	}
@@ -70,9 +70,9 @@ func orderTitle(order visits.Row) i18n.Message {
 
 // excerpt shortens notes for a list.
 func excerpt(text string) string {
-	const limit = 60
+	const limit = 40
 	if characters := []rune(text); len(characters) > limit {
-		return string(characters[:limit]) + "…"
+		return strings.TrimSpace(string(characters[:limit])) + "…"
 	}
 	return text
 }

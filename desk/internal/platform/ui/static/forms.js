@@ -69,8 +69,9 @@ if (showPassword) {
 }
 
 // A filter applies as soon as an option is chosen. Typed filters wait for Enter or the button.
-for (const select of document.querySelectorAll('.filters select')) {
-  select.addEventListener('change', () => select.form.requestSubmit());
+for (const form of document.querySelectorAll('form.filters')) {
+  form.querySelector('button').hidden = !form.querySelector('input:not([type=hidden])');
+  form.addEventListener('change', (event) => event.target.matches('select') && form.requestSubmit());
 }
 
 // After a change of language, return to the draft if one has been started on this page.
