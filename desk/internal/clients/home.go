@@ -100,10 +100,14 @@ func (p homePages) addDue(r *ui.Request, view *homeView) (err error) {
 		return err
 	}
 	report, err := fleetPages(p).loadReport(r, false)
-	if err == nil && len(report.Vehicles) > 0 {
-		view.Tiles, view.Due = report.tiles(), report.Due[:min(len(report.Due), homeRows)]
+	if err != nil {
+		return err
 	}
-	return err
+	view.Due = report.Due[:min(len(report.Due), homeRows)]
+	if len(report.Vehicles) > 0 && r.HostIs("DLR") { // a manufacturer's clients come for parts
+		view.Tiles = report.tiles()
+	}
+	return nil
 }
 
 func (p homePages) markRead(r *ui.Request) error {

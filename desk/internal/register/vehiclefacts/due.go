@@ -107,7 +107,8 @@ func (f *Facts) CoverAtRisk(now time.Time) (alerts []Alert) {
 		if cover.Ends < dayOf(now) {
 			continue
 		}
-		ends, name := f.Dates(cover.Ends, cover.LimitKM, now).Likely, vehicles.CodeLabel("component", cover.Name)
+		ends := f.Dates(cover.Ends, cover.LimitKM, now).Likely
+		name := vehicles.Capitalised(vehicles.CodeLabel("component", cover.Name))
 		alert := Alert{Day: ends, Estimated: ends != cover.Ends}
 		switch {
 		case f.MissedService:
