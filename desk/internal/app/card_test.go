@@ -99,11 +99,11 @@ func TestCardLabelsBothScalesAfterAReplacement(t *testing.T) {
 	log.EnterAt(log.Now().AddDate(0, 0, -300), desktest.Lyon, "service.visit/1", vin, fmt.Sprintf(`{"order_no":"1",
 		"lines":[{"pay":"customer","work_type":"oil"}],"next_service":{"km":59073},"odometer_work":false,
 		"reading_in":%q,"service_type":"maintenance"}`, log.Reading(desktest.Lyon, vin, 44_073, 300)))
-	before, after := log.Reading(desktest.Lyon, vin, 59_400, 1), log.Reading(desktest.Lyon, vin, 0, 0)
+	before, after := log.Reading(desktest.Lyon, vin, 59_400, 1), log.Reading(desktest.Lyon, vin, 12, 0)
 	log.Enter(desktest.Lyon, "odometer.replaced/1", vin,
 		fmt.Sprintf(`{"kind":"cluster_swapped","before_ref":%q,"after_ref":%q,"door_notice":true}`, before, after))
 	page := d.Hire("Ada", authz.Reception).Get("/cars/" + vin)
-	page.Labelled(msg("vehicle.last_mileage")).ShowsExactly("0 km", msg("vehicle.mileage.total", "total", "59,400 km"))
+	page.Labelled(msg("vehicle.last_mileage")).ShowsExactly("12 km", msg("vehicle.mileage.total", "total", "59,400 km"))
 	page.Section(msg("vehicle.due")).Shows(msg("alert.limit_total", "limit", "59,073 km"))
 }
 

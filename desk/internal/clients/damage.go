@@ -16,7 +16,11 @@ import (
 )
 
 func damagePage(r *ui.Request, template string, title i18n.Message) ui.Page {
-	return ui.Page{Template: template, Title: title, Section: "damage", URL: r.URL.EscapedPath()}
+	page := ui.Page{Template: template, Title: title, Section: "damage", URL: r.URL.EscapedPath()}
+	if r.Principal.Role.IsStaff() {
+		page.Section = "customers"
+	}
+	return page
 }
 
 func (p fleetPages) listDamage(r *ui.Request) error {

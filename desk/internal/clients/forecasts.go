@@ -114,7 +114,10 @@ func valueTable(values []outlook.Value) ui.Table {
 	for _, v := range values {
 		t.Rows = append(t.Rows, []ui.Cell{
 			dayCell(v.At.Format(time.DateOnly)).Cell,
-			{Text: i18n.Value(v.Price.Likely), Detail: i18n.M("forecast.between", "low", v.Price.Low, "high", v.Price.High)},
+			{
+				Text: i18n.Value(v.Price.Likely), Numeric: true,
+				Detail: i18n.M("forecast.between", "low", v.Price.Low, "high", v.Price.High),
+			},
 			{Text: i18n.M("forecast.value.basis", "count", v.Listings, "month", v.File.Month),
 				Detail: i18n.Raw(v.File.Source)},
 		})

@@ -39,7 +39,7 @@ func (p fleetPages) renderPrices(r *ui.Request, errs form.Errors) error {
 	for _, f := range files.Items {
 		list.Rows = append(list.Rows, []ui.Cell{
 			ui.TextCell(f.Month), ui.TextCell(f.Source), ui.TextCell(f.Currency),
-			{Text: i18n.Value(f.Listings)}, {Text: i18n.Value(f.Models)},
+			{Text: i18n.Value(f.Listings), Numeric: true}, {Text: i18n.Value(f.Models), Numeric: true},
 		})
 	}
 	view := struct {
