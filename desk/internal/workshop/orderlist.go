@@ -2,6 +2,7 @@ package workshop
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
