@@ -103,7 +103,7 @@ func (p searchPages) show(r *ui.Request) error {
 		return r.Redirect(target)
 	}
 	const vinLength = 17
-	return r.Render(http.StatusOK, r.Page("search", "", i18n.M("layout.search")), searchView{
+	return r.Render(http.StatusOK, r.Page("search-results", "", i18n.M("layout.search")), searchView{
 		Query: query, Results: results, Behind: behind,
 		InvalidVIN: len(query) == vinLength && !strings.ContainsAny(query, " @") && r.Principal.Role.IsStaff(),
 		CanCheckIn: r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
