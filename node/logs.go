@@ -58,6 +58,9 @@ func (n *Node) logChanges(ctx context.Context) {
 	// The initial value ensures that readiness is logged even if the node is ready at the first check.
 	was := struct{ leader, notReady string }{notReady: "starting"}
 	for lifecycle.Sleep(ctx, 500*time.Millisecond) {
+		if !n.log.Enabled(ctx, slog.LevelWarn) {
+			continue // the checks are the largest periodic work of an idle node
+		}
 		if leads := n.raft.Leader(); leads != was.leader {
 			was.leader = leads
 			if leads == "" {
