@@ -61,7 +61,11 @@ func (w *world) register(u user) {
 		return
 	}
 	request, err := u.desk.Auth.KeyRequest(w.ctx, u.Principal, u.Account)
-	if w.check(err) && w.check(w.log.AddKey(w.ctx, request)) && u.Role.LogRole() != "" {
-		w.check(w.log.GrantRole(w.ctx, u.desk.Log.Name(), u.Actor(), u.Role.LogRole()))
+	if w.check(err) && w.addKey(request) && u.Role.LogRole() != "" {
+		w.submit(func() error { return w.log.GrantRole(w.ctx, u.desk.Log.Name(), u.Actor(), u.Role.LogRole()) })
 	}
+}
+
+func (w *world) addKey(request []byte) bool {
+	return w.submit(func() error { return w.log.AddKey(w.ctx, request) })
 }

@@ -23,6 +23,9 @@ const (
 	claimApproved
 	claimRefused
 	claimAppealed
+
+	claimFiled    = 2
+	claimForParts = dealersCar // the claim is filed, and the manufacturer is to supply the parts
 )
 
 // The vehicles with a wrong reading.
@@ -88,14 +91,19 @@ func claimWarranty(w *world) {
 			claimApproved, 4, "OR-2030", "The radiator leaks at a seam.", "Replace the radiator", "cooling", "427.80",
 			[]caseStep{approveClaim(2)},
 		},
-		{2, 1, "OR-2041", "The water pump leaks at the shaft seal.", "Replace the water pump", "cooling", "381.40", nil},
+		{claimForParts, 2, "OR-2034", "The turbocharger whistles.", "Replace the turbocharger", "engine", "312.00", nil},
+		{claimFiled, 1, "OR-2041", "The water pump leaks at the shaft seal.", "Replace the water pump", "cooling", "381.40", nil},
 	} {
 		v, arrival := w.vehicle(claim.vehicle), w.ago(claim.daysAgo, 8)
 		w.offline(arrival, func() { w.reading(garage, arrival, v.vin, "warranty_claim", v.km(arrival)) })
-		w.scheduleCase(v.vin, append([]caseStep{{claim.daysAgo, "reception", "claim", []string{
+		filing := caseStep{claim.daysAgo, "reception", "claim", []string{
 			"broken", claim.fault, "order", claim.order, "work0", claim.work, "group0", claim.group, "price0", claim.price,
 			"file:photo", "",
-		}}}, claim.steps...))
+		}}
+		if claim.vehicle == claimForParts {
+			filing.fields = append(filing.fields, "parts", "yes", "file:specialist_report", "")
+		}
+		w.scheduleCase(v.vin, append([]caseStep{filing}, claim.steps...))
 	}
 }
 

@@ -30,7 +30,7 @@ func openPortals(w *world) {
 			return
 		}
 		if request, err := d.Auth.KeyRequest(w.ctx, administrator, key.Account); w.check(err) {
-			w.check(w.log.AddKey(w.ctx, request))
+			w.addKey(request)
 		}
 		seller := billing.Seller{Currency: "EUR", Rate: 20_00, Zone: "Europe/Paris", Party: ubl.Party{
 			Name: d.Log.Host(w.ctx).LegalName, VATID: fmt.Sprint("FR0012345678", i),

@@ -79,9 +79,9 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 	starting, started := context.WithTimeout(ctx, time.Minute)
 	defer started()
 	w.log, err = embed.Start(starting, embed.Config{
-		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now, Timeout: "3s",
+		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now, Timeout: "1500ms",
 		// The nodes share one process and their data is disposable, so they can do less while they are idle.
-		Each: func(_ string, c *node.Config) { c.IdleInterval, c.Scrub = 200*time.Millisecond, -1 },
+		Each: func(_ string, c *node.Config) { c.IdleInterval, c.Scrub = 250*time.Millisecond, -1 },
 	})
 	if err != nil {
 		return err

@@ -142,6 +142,7 @@ func testBusiness(t *testing.T, w *world, _ *visitor) {
 		{garage, `SELECT count(DISTINCT substr(day, 1, 7)) FROM account_entries`, 12},
 		{maker, `SELECT count(DISTINCT substr(day, 1, 7)) FROM account_entries`, 12},
 		{maker, `SELECT count(*) FROM part_requests`, 2},
+		{maker, `SELECT count(*) FROM cases`, 6},
 	} {
 		if got := storetest.Value[int](t, w.desks[want.member].DB, want.query); got < want.atLeast {
 			t.Errorf("%s at %s = %d, want at least %d", want.query, want.member, got, want.atLeast)

@@ -17,7 +17,8 @@ type supply struct {
 	parts         []part // the parts that the buyer orders
 }
 
-// sellParts lets a dealer order parts from the manufacturer, and the courier company from the garage.
+// sellParts lets a dealer order parts from the manufacturer, also under warranty, and the courier company from the
+// garage.
 func sellParts(w *world) {
 	small := slices.DeleteFunc(catalogue(), func(p part) bool { return p.group == "panels" })
 	forVans := slices.DeleteFunc(slices.Clone(small), func(p part) bool {
@@ -28,6 +29,15 @@ func sellParts(w *world) {
 		dealer := w.join("parts_buyer", company)
 		w.trade(supply{w.users["manufacturer_administrator"], dealer, "5 cours Exemple, 69001 Lyon", small}, 28)
 		w.trade(supply{w.users["administrator"], w.users["fleet_client"], "8 quai Exemple, 69001 Lyon", forVans}, 112)
+	})
+	w.at(w.ago(1, 9), func() {
+		buyer, car := w.users["parts_buyer"], w.vehicle(claimForParts)
+		i := slices.IndexFunc(small, func(p part) bool { return p.fits == car.model && p.name == "Turbocharger" })
+		_, err := buyer.desk.Orders.Place(w.ctx, buyer.Principal, w.newID(), orders.Draft{
+			Terms: orders.Terms{Method: orders.Pickup, Warranty: true},
+			Items: []orders.Item{{Number: small[i].number, Quantity: 1, VIN: car.vin}},
+		})
+		w.check(err)
 	})
 }
 

@@ -1,7 +1,12 @@
 package demo
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+
 	"github.com/milepost-log/milepost/desk/internal/customerdata/consent"
+	"github.com/milepost-log/milepost/desk/internal/customerdata/facts"
 	"github.com/milepost-log/milepost/desk/internal/customerdata/segments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 )
@@ -29,6 +34,23 @@ func saveSegments(w *world) {
 				segments.Plan{Name: "Tyre offer", Sent: w.day(-165), Days: 150, ControlPercent: 20},
 				segments.Plan{Name: "Accessories voucher", Sent: w.day(-75), Days: 90, ControlPercent: 20})
 		})
+	}
+	w.today(func() { w.addRecentCustomers(w.users["administrator"]) })
+}
+
+// addRecentCustomers gives each function that holds facts about customers a segment of those with a recent fact.
+func (w *world) addRecentCustomers(admin user) {
+	for _, name := range slices.Sorted(maps.Keys(facts.Kinds)) {
+		if kind := facts.Kinds[name]; !kind.Document {
+			recent := segments.Condition{Kind: name, Field: "date", Operator: segments.InLast, Value: "90"}
+			if name == "sale" {
+				recent.Value = "1095"
+			}
+			w.addSegment(admin, segments.Segment{
+				Name:   fmt.Sprintf("%s, last %s days", facts.KindLabel(name), recent.Value),
+				Filter: segments.Filter{Function: kind.Owner, Purpose: consent.ServiceCare, Conditions: []segments.Condition{recent}},
+			})
+		}
 	}
 }
 

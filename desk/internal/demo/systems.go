@@ -1,6 +1,8 @@
 package demo
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -35,7 +38,7 @@ type systems struct {
 }
 
 func (w *world) connectSystems() {
-	node, err := w.log.Client(w.log.Leader(), garage)
+	node, err := w.log.Client(cmp.Or(w.log.Leader(), "lyon"), garage)
 	w.check(err)
 	w.systems = systems{node: node, origin: w.log.Nodes["lyon"].Origin(), signers: map[string]certs.Signer{}}
 	for _, member := range w.log.Cluster.Members {
@@ -84,8 +87,12 @@ func (w *world) submitEntered() {
 	s := &w.systems
 	w.advance(s.latest)
 	for batch := range slices.Chunk(s.entered, batchRecords) {
-		response, err := s.node.SubmitAgain(w.ctx, batch...)
-		if !w.check(err) {
+		var response *client.SubmitAnswer
+		accepted := w.submit(func() (err error) {
+			response, err = s.node.Submit(w.ctx, batch...)
+			return err
+		})
+		if !accepted {
 			return
 		}
 		for _, result := range response.Records {
@@ -95,6 +102,18 @@ func (w *world) submitEntered() {
 		}
 	}
 	s.entered = nil
+}
+
+// submit repeats a submission while the log is unavailable, because a busy machine can cause an election. It passes
+// the result to check.
+func (w *world) submit(try func() error) bool {
+	const attempts, pause = 120, 250 * time.Millisecond
+	err := try()
+	for i := 1; i < attempts && logclient.IsUnavailable(err) && w.ctx.Err() == nil; i++ {
+		time.Sleep(pause)
+		err = try()
+	}
+	return w.check(err)
 }
 
 // reading enters a mileage in kilometres, and returns its leaf hash.
@@ -113,7 +132,8 @@ func followLog(w *world) {
 	w.today(func() {
 		var desks errgroup.Group
 		for _, d := range w.desks {
-			desks.Go(func() error { return d.Model.Sync(w.ctx) })
+			// The first refresh marks all existing facts as outdated, so it must precede the reading of the histories.
+			desks.Go(func() error { return errors.Join(d.Facts.Refresh(w.ctx), d.Model.Sync(w.ctx)) })
 		}
 		w.check(desks.Wait())
 	})
