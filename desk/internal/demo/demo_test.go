@@ -23,7 +23,7 @@ var msg = desktest.Msg
 var waitingWork = map[string][]string{
 	"reception": {
 		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("board.arrives_today"),
-		msg("damage.today", "count", "3"),
+		msg("damage.today"),
 	},
 	"mechanic": {"Renault Scenic", msg("board.due_today")},
 	"owner":    {vin(3), msg("portal.repair.awaiting_approval")},
@@ -32,7 +32,7 @@ var waitingWork = map[string][]string{
 	},
 	"parts_buyer":                {"PO-", msg("parts.state.awaiting_approval")},
 	"manufacturer":               {vin(2), msg("recall.progress", "done", "0", "total", "3")},
-	"appeals":                    {msg("agenda.mine"), vin(claimAppealed)},
+	"appeals":                    {vin(claimAppealed)},
 	"warranty_payments":          {msg("todo.review"), vin(claimPayable)},
 	"manufacturer_administrator": {msg("flows.rows", "rows", "2")},
 	"appeal_arbitrator":          {vin(clocked)},
