@@ -161,8 +161,10 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 				page.Lacks("731.45")
 			}
 		}
-		for _, link := range user.Try("/account").Menu().URLs(`.*`) {
-			user.Get(link)
+		if account := user.Try("/account"); account.Status == http.StatusOK { // a role without rights has no menu
+			for _, link := range account.Menu().URLs(`.*`) {
+				user.Get(link)
+			}
 		}
 	}
 	for _, pattern := range protected {
