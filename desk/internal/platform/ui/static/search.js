@@ -78,13 +78,15 @@ if (document.getElementById('search')) {
         const positions = [null, ...options()];
         select(positions.at((positions.indexOf(selected()) + step) % positions.length));
       });
-    } else if (event.key === 'Enter') {
-      event.preventDefault();
-      keys = keys.then(() => (selected() ? selected().click() : field.form.requestSubmit()));
     } else if (event.key === 'Escape' && !list.hidden) {
       event.preventDefault();
       show(false);
     }
+  });
+
+  field.form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    keys = keys.then(() => (selected() ? selected().click() : field.form.submit()));
   });
 
   // The field retains the focus while a suggestion is clicked.
