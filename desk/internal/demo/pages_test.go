@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"flag"
 	"io"
 	"maps"
 	"net/http"
@@ -116,17 +117,22 @@ func addShapes(known map[string]bool, page foundPage) bool {
 	return len(known) > before
 }
 
-// testEveryPage opens every kind of page that each role can reach, on both screens. German has the longest words, so
-// it is the language of these visits. A page with anything that no role has met yet is also audited in English, in both
-// themes.
+var everyRole = flag.Bool("every-role", false, "also open the pages that look like one that another role has opened")
+
+// testEveryPage requests every kind of page that each role can reach. It opens each in a browser, on both screens and
+// in German, which has the longest words. A page with anything that no role has met yet is also audited in English, in
+// both themes. Without the flag -every-role, only such pages and each role's first page are opened.
 func testEveryPage(t *testing.T, w *world, v *visitor) {
 	english, german := desktest.NewBrowser(t), desktest.NewBrowser(t)
 	german.SetLanguage("de")
 	routes := newRouteCoverage(w)
-	audited, visits, heaviest := map[string]bool{}, 0, 0
+	known, opened, audited, heaviest := map[string]bool{}, 0, 0, 0
 	visit := func(name string, starts []string) {
-		for _, page := range v.walk(starts, routes.add) {
-			label := name + regexp.MustCompile(`\W+`).ReplaceAllString(page.shapes[len(page.shapes)-1], "-")
+		for i, page := range v.walk(starts, routes.add) {
+			isNew := addShapes(known, page)
+			if !isNew && i > 0 && !*everyRole {
+				continue
+			}
 			german.Open(v.site + page.path)
 			for _, screen := range []desktest.Screen{desktest.PhoneScreen, desktest.LaptopScreen} {
 				german.Resize(screen)
@@ -136,11 +142,13 @@ func testEveryPage(t *testing.T, w *world, v *visitor) {
 			if weight >= desktest.MaxPageWeight {
 				t.Errorf("%s weighs %d bytes for %s", page.path, weight, name)
 			}
-			if visits, heaviest = visits+1, max(heaviest, weight); addShapes(audited, page) {
+			if opened, heaviest = opened+1, max(heaviest, weight); isNew {
+				audited++
 				english.Open(v.site + page.path)
-				english.InspectBothThemes(label)
+				english.InspectBothThemes(name + regexp.MustCompile(`\W+`).ReplaceAllString(page.path, "-"))
 			}
 		}
+		t.Logf("after %s: %d pages opened and %d audited; the heaviest has %d bytes", name, opened, audited, heaviest)
 	}
 
 	for _, site := range []string{v.chooser, w.desks[garage].URL.String(), w.desks[garage].PortalURL.String()} {
@@ -164,7 +172,6 @@ func testEveryPage(t *testing.T, w *world, v *visitor) {
 	if missed := routes.missed(); !slices.Equal(missed, needSecret) {
 		t.Errorf("the walk missed the routes\n%q\nbut should miss only\n%q", missed, needSecret)
 	}
-	t.Logf("%d visits; the heaviest page has %d bytes", visits, heaviest)
 }
 
 // routeCoverage tracks which GET routes of the two sites have been requested.

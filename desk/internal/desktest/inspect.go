@@ -134,8 +134,23 @@ func (b *Browser) Weight() int {
 	return weight
 }
 
-const runAxe = `axe.run({preload: false, resultTypes: ["violations"], rules: {"target-size": {enabled: true}}})
-	.then((result) => result.violations.map((v) => v.id + ": " + v.nodes.map((node) => node.html).join(" ")).join("\n"))`
+// runAxe hides the rows that repeat an earlier row's markup while it runs, because they would take most of its time.
+const runAxe = `{
+	const repeats = [];
+	for (const list of document.querySelectorAll("main :is(tbody, ul, ol)")) {
+		const seen = new Set();
+		for (const row of list.children) {
+			const shape = [row, ...row.querySelectorAll("*")].map((e) => [e.localName, e.classList, !e.textContent]).join();
+			if (seen.has(shape) && !row.hidden) repeats.push(row);
+			seen.add(shape);
+		}
+	}
+	const hide = (hidden) => repeats.forEach((row) => row.hidden = hidden);
+	hide(true);
+	axe.run({preload: false, resultTypes: ["violations"], rules: {"target-size": {enabled: true}}})
+		.then((result) => result.violations.map((v) => v.id + ": " + v.nodes.map((node) => node.html).join(" ")).join("\n"))
+		.finally(() => hide(false));
+}`
 
 func (b *Browser) checkAccessibility(label string) {
 	b.t.Helper()
