@@ -133,7 +133,9 @@ bench-growth: ## compare the cost of a record at 1 and 10 million records (takes
 judgement: ## print the verdicts on real readings with fraud and typing errors injected
 	@$(GO) run ./verify/judge/trial
 
-screenshots: ## regenerate the README's picture (needs Chromium)
+screenshots: bin/checker.html ## regenerate the pictures of the README and the manual (needs Chromium)
+	@$(GO) test ./desk/internal/demo -run '^TestDemo_Long$$/tutorial' -count 1 \
+		-args -checker $(CURDIR)/bin/checker.html -pictures $(CURDIR)/docs/images
 	@$(GO) test ./cmd/checker -run '^TestScreenshot$$' -count 1 -v -args -screenshot $(CURDIR)/docs/images/buyer.png
 
 wasm: bin/checker.html ## build only the verification page, bin/checker.html

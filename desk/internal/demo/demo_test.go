@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -94,6 +95,7 @@ func TestDemo_Long(t *testing.T) {
 		{"most vehicles get Yes", testVerdicts},
 		{"customer data flows into campaigns", testCustomerData},
 		{"every page works for every role", testEveryPage},
+		{"the tutorial works", testTutorial},
 		{"a refused claim can be appealed and paid", testAppeal},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -220,9 +222,15 @@ func testAppeal(t *testing.T, w *world, v *visitor) {
 }
 
 func startDemo(t *testing.T) (w *world, address string) {
+	var page []byte
+	if *checkerPage != "" {
+		var err error
+		page, err = os.ReadFile(*checkerPage)
+		desktest.Must(t, err)
+	}
 	dir, ready, stopped := t.TempDir(), make(chan string, 1), make(chan error, 1)
 	go func() {
-		stopped <- run(t.Context(), Config{Dir: dir}, func(started *world, url string) {
+		stopped <- run(t.Context(), Config{Dir: dir, Page: page}, func(started *world, url string) {
 			w = started
 			ready <- url
 		})

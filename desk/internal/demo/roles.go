@@ -80,6 +80,7 @@ func functionRoles() (choices []role) {
 var scenes = []func(*world){
 	hireStaff,
 	openPortals,
+	brandPortals,
 	buildVehicles,
 	registerCustomers,
 	admitFleet,

@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 var (
