@@ -62,7 +62,7 @@ func TestSearchBox(t *testing.T) {
 			}
 		}
 	}
-	clerk.Get("/cars?q=vf1").Shows(typed, imported, "Odile Exemplé", "84,210 km").Lacks(foreign)
+	clerk.Get("/cars?filter=vf1").Shows(typed, imported, "Odile Exemplé", "84,210 km").Lacks(foreign)
 	clerk.Get("/cars?q=VF1RJA009681234567").Shows(msg("vehicle.invalid_vin"))
 	log.Desk(desktest.Manufacturer).Hire("Mia", authz.Support).WaitFor("/cars", foreign).Shows(typed, imported)
 

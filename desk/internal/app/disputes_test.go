@@ -118,14 +118,14 @@ func TestCaseAndVehicleListsArePaginated(t *testing.T) {
 		if !slices.Equal(slices.Sorted(slices.Values(got)), want) {
 			t.Errorf("%s sees the cases %v, want %v", u.Role, got, want)
 		}
-		for _, path := range []string{"/cars", "/cars?q=aaaa0"} {
+		for _, path := range []string{"/cars", "/cars?filter=aaaa0", "/search?q=aaaa0"} {
 			got := followPages(u, path, vehicleLinks)
 			if slices.Sort(got); len(got) != len(want) || len(slices.Compact(got)) != len(want) {
 				t.Errorf("%s sees the vehicles %v at %s", u.Role, got, path)
 			}
 		}
 	}
-	for _, path := range []string{"/cases?mine=x", "/cars?after=x", "/cars?q=aa&after=x", "/customers?after=x"} {
+	for _, path := range []string{"/cases?mine=x", "/cars?after=x", "/cars?filter=aa&after=x", "/search?q=aa&vehicles=x", "/customers?after=x"} {
 		p.clerk.Try(path).WantStatus(http.StatusUnprocessableEntity)
 	}
 	p.log.Stop()

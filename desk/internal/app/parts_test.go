@@ -82,7 +82,7 @@ func TestPartsOrderInABrowser_Long(t *testing.T) {
 	b.Click(`#areas [href="/parts"]`)
 	b.See("Van brake pads")
 	b.Fill("#filter-vin", vin)
-	b.Click(b.Button(msg("search.submit")))
+	b.Click(b.Button(msg("list.filter")))
 	b.See(msg("parts.for_model", "model", "Renault Clio (2021)"))
 	buyer.Get("/parts?vin="+vin).Shows("45.00 EUR", "Oil filter <b>").Lacks("Van brake pads")
 	b.Inspect("parts-search")

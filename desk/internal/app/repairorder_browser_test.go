@@ -156,6 +156,8 @@ func TestFrenchRepairOrderByKeyboardOnAPhone_Long(t *testing.T) {
 	b.See(msg("repair.reminder.recall"))
 	b.InspectPhone("french-review")
 	b.TabTo("#finish", "\r")
+	b.Wait(`!document.getElementById("finish")`)
+	b.TabTo("main .menu summary", "\r")
 	b.TabTo(`a[href$="/sheet"]`, "\r")
 	b.See(msg("sheet.customer"))
 	b.See("89,50 EUR")

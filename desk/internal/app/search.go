@@ -105,7 +105,7 @@ func (p searchPages) show(r *ui.Request) error {
 	const vinLength = 17
 	return r.Render(http.StatusOK, r.Page("search-results", "", i18n.M("layout.search")), searchView{
 		Query: query, Results: results, Behind: behind,
-		InvalidVIN: len(query) == vinLength && !strings.ContainsAny(query, " @") && r.Principal.Role.IsStaff(),
+		InvalidVIN: len(query) >= vinLength && !strings.ContainsAny(query, " @") && r.Principal.Role.IsStaff(),
 		CanCheckIn: r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 	})
 }
@@ -118,7 +118,10 @@ func obviousTarget(r *ui.Request, query string, results []searchResult, behind b
 			return ""
 		}
 		for _, hit := range result.Items {
-			if all = append(all, hit.URL); hit.Exact {
+			if !hit.Related {
+				all = append(all, hit.URL)
+			}
+			if hit.Exact {
 				exact = append(exact, hit.URL)
 			}
 		}

@@ -41,7 +41,8 @@ func TestSearchReachesEveryKindOfObject(t *testing.T) {
 		}
 	}
 	ada.Get(searchPath("7731")).Section(msg("orders.title")).URL("^" + order + "$")
-	ada.Get(searchPath("123")).Section(msg("menu.cases")).URL(ids["case"])
+	ada.CheckIn(desktest.VIN(3), "5000", "plate", "AB-124-CD")
+	ada.Get(searchPath("ab12")).Section(msg("menu.cases")).URL(ids["case"])
 	for _, nothing := range []string{"%", "'", "<b>x", "999999999999999999999"} {
 		ada.Get(searchPath(nothing)).Shows(msg("search.no_match"))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
@@ -82,6 +83,7 @@ func (a *Area) find(r *ui.Request, query, after string) (store.Page[ui.Hit], err
 			Text:   i18n.Join(vehicles.CodeLabel("case.kind", c.Kind), i18n.Raw(c.Order)),
 			Detail: i18n.Join(i18n.Raw(cmp.Or(c.Vehicle, c.VIN)), i18n.Value(i18n.Date(c.Opened))), Plate: c.Plate,
 			Status: ui.Cell{Tone: "none", Text: vehicles.CodeLabel("case.state", c.State)}, URL: casework.CasePath(c.VIN, c.ID),
+			Related: len(vins) > 0 && !search.Contains(c.Order, query),
 		}
 	}), err
 }

@@ -3,6 +3,7 @@ package register
 import (
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +25,7 @@ import (
 const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; " +
 	"frame-ancestors 'none'"
 
-// vehiclePages serves the search box, the vehicle list and each vehicle's card.
+// vehiclePages serves the vehicle list and each vehicle's card.
 type vehiclePages struct {
 	*Area
 	Checker bool
@@ -35,7 +36,7 @@ func (p vehiclePages) routes() []ui.Route {
 		return p.renderCard(r, vin, tab, nil)
 	})
 	return append(slices.Concat(p.sharedRoutes(), tabs),
-		ui.Handle("GET /cars", authz.ViewVehicles, p.search),
+		ui.Handle("GET /cars", authz.ViewVehicles, p.list),
 		ui.Handle("GET /cars/{vin}/sheet", authz.ViewVehicles, ui.WithVIN(p.sheet)),
 		ui.Handle("GET /cases/{vin}/{case}/report", authz.ViewCases, ui.WithVIN(p.report)),
 		ui.Handle("POST /cars/{vin}/share", authz.ShareVehicles, ui.WithVIN(p.share)),
@@ -52,12 +53,11 @@ func (p vehiclePages) sharedRoutes() []ui.Route {
 	}
 }
 
-type searchView struct {
-	Query      string
+type vehicleListView struct {
+	Filters    form.View
+	Filtered   bool
 	Vehicles   ui.Table
 	OnlyFilled bool // the current sort order omits vehicles without a plate or customer
-	Customers  ui.List[customers.Customer]
-	InvalidVIN bool // the query has the length of a VIN but is not a valid VIN
 	Behind     bool
 	CanCheckIn bool
 }
@@ -69,37 +69,20 @@ func (p vehiclePages) find(r *ui.Request, query string) (store.Page[vehicles.Sum
 	return p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
 }
 
-func (p vehiclePages) search(r *ui.Request) error {
-	query := strings.TrimSpace(r.FormValue("q"))
-	found, err := p.find(r, query)
+func (p vehiclePages) list(r *ui.Request) error {
+	if query := r.FormValue("q"); query != "" { // the search of earlier releases
+		return r.Redirect("/search?" + url.Values{"q": {query}}.Encode())
+	}
+	filter := strings.TrimSpace(r.FormValue("filter"))
+	found, err := p.find(r, filter)
 	if err != nil {
 		return err
 	}
-	var people store.Page[customers.Customer]
-	if query != "" && r.Principal.Can(authz.ViewCustomers) {
-		if people, err = p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("customers")); err != nil {
-			return err
-		}
-	}
-	// Treat the query as a VIN only if the search finds nothing, because a name or order number can also look like a
-	// valid VIN.
-	matches := len(found.Items) + len(people.Items)
-	if query != "" && r.FormValue("after")+r.FormValue("customers") == "" {
-		switch vin, err := authz.VehicleID(query); {
-		case matches == 0 && err == nil:
-			return r.Redirect(vehicles.Path(vin))
-		case matches == 1 && len(people.Items) == 1:
-			return r.Redirect(customerPath(people.Items[0].ID))
-		case matches == 1 && !p.Vehicles.Behind():
-			return r.Redirect(vehicles.Path(found.Items[0].VIN))
-		}
-	}
-	const vinLength = 17
-	return r.Render(http.StatusOK, ui.Page{Template: "vehicles", Title: i18n.M("menu.cars"), Section: "cars"}, searchView{
-		Query: query, Vehicles: vehicleTable(r, found, query == "" && r.Principal.Role.IsStaff()),
+	field := form.Field{Name: "filter", Kind: form.Search, Label: i18n.M("vehicle.filter"), Value: filter}
+	return r.Render(http.StatusOK, r.Page("vehicles", "cars", i18n.M("menu.cars")), vehicleListView{
+		Filters: form.View{Spec: form.Spec{Name: "vehicles", Fields: []form.Field{field}}}, Filtered: filter != "",
+		Vehicles:   vehicleTable(r, found, filter == "" && r.Principal.Role.IsStaff()),
 		OnlyFilled: r.Sort("after").Column == "plate" || r.Sort("after").Column == "customer",
-		Customers:  ui.NewList(r, "customers", people),
-		InvalidVIN: len(query) >= vinLength && !strings.ContainsAny(query, " @"),
 		Behind:     p.Vehicles.Behind(), CanCheckIn: r.Principal.Can(authz.EnterVisits) && r.HostIs("DLR"),
 	})
 }

@@ -88,7 +88,8 @@ func (p visitPages) find(r *ui.Request, query, after string) (store.Page[ui.Hit]
 	return ui.Hits(orders, func(order visits.Row) ui.Hit {
 		return ui.Hit{
 			Text: orderTitle(order), Detail: i18n.Join(i18n.Raw(order.Title()), i18n.Raw(order.Customer)), Plate: order.Plate,
-			Status: stageBadge(order.Stage), URL: order.Path(), Exact: search.Same(query, order.Order),
+			Status: stageBadge(order.Stage), URL: order.Path(),
+			Exact: search.Same(query, order.Order), Related: !search.Contains(order.Order, query),
 		}
 	}), err
 }

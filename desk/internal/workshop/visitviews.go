@@ -164,9 +164,12 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 	if history.Verdict != nil && history.Verdict.State == buyer.No {
 		facts = append(facts, vehicles.Verdict(history, lang))
 	}
-	facts = slices.Concat(facts, vehicles.DueServices(history, km), vehicles.Warranties(history, km),
-		vehicles.Software(history))
+	dueServices := vehicles.DueServices(history, km)
+	facts = slices.Concat(facts, dueServices, vehicles.Warranties(history, km), vehicles.Software(history))
 	for _, due := range vehicles.Due(history, km) {
+		if len(dueServices) > 0 && due.Label.ID == "vehicle.next_service" {
+			continue
+		}
 		text := i18n.M("visit.due", "item", due.Label, "status", due.Value)
 		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "none"), Text: text, Detail: due.Detail})
 	}

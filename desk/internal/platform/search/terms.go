@@ -56,6 +56,9 @@ func CompactSQL(expression string) string {
 	return "lower(" + expression + ")"
 }
 
+// Contains reports whether a text is part of a number, however it was typed.
+func Contains(value, typed string) bool { return strings.Contains(Normalise(value), Normalise(typed)) }
+
 // Same reports whether a text is a whole number, plate or VIN, however it was typed.
 func Same(typed, value string) bool { return value != "" && Normalise(typed) == Normalise(value) }
 

@@ -22,6 +22,7 @@ type Hit struct {
 	Status       Cell
 	URL          string
 	Exact        bool // the query is the object's whole number, plate or VIN
+	Related      bool // only the object's vehicle matches, so the vehicle's page leads to it
 	Shortcut     Link // the likely next step, such as checking the vehicle in; optional
 }
 
