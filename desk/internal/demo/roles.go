@@ -54,7 +54,7 @@ var roles = []role{
 	{"fleet_client", garage, authz.ClientAdministrator, "/fleet"},
 	{"parts_buyer", maker, authz.ClientAdministrator, "/parts/orders"},
 	{"manufacturer", maker, authz.Support, "/"},
-	{"appeals", maker, authz.Support, "/"},
+	{"appeals", maker, authz.Support, "/cases"},
 	{"warranty_payments", maker, authz.Financier, "/"},
 	{"manufacturer_administrator", maker, authz.Administrator, "/flows"},
 	{"inspector", station, authz.Workshop, "/"},
