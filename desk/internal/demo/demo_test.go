@@ -37,9 +37,9 @@ var waitingWork = map[string][]string{
 	"warranty_payments":          {msg("todo.review"), vin(claimPayable)},
 	"manufacturer_administrator": {msg("flows.rows", "rows", "2")},
 	"appeal_arbitrator":          {vin(clocked)},
-	"inspector":                  {vin(3), msg("follow_up.inspection")},
-	"insurer":                    {vin(7), msg("follow_up.recovery")},
-	"lessor":                     {vin(4), msg("follow_up.lease-end")},
+	"inspector":                  {"AA-303-CC", msg("follow_up.inspection")},
+	"insurer":                    {"AA-707-GG", msg("follow_up.recovery")},
+	"lessor":                     {"AA-404-DD", msg("follow_up.lease-end")},
 	"arbitrator":                 {msg("todo.review"), vin(clocked)},
 	"auditor":                    {"Officina di Torino"},
 	"aftersales": {
