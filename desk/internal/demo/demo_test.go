@@ -39,7 +39,7 @@ var waitingWork = map[string][]string{
 	"appeal_arbitrator":          {vin(clocked)},
 	"inspector":                  {"AA-303-CC", msg("follow_up.inspection")},
 	"insurer":                    {"AA-707-GG", msg("follow_up.recovery")},
-	"lessor":                     {"AA-404-DD", msg("follow_up.lease-end")},
+	"lessor":                     {vin(4), msg("follow_up.lease-end")},
 	"arbitrator":                 {msg("todo.review"), vin(clocked)},
 	"auditor":                    {"Officina di Torino"},
 	"aftersales": {
