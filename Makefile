@@ -82,6 +82,8 @@ RELEASES := 3c9b056 d7973f3 65cc584
 verifiers: $(RELEASES:%=bin/milepost-%) ## check that the released verifiers accept the newer record types, witnesses and timestamps
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node -run '^TestExtensionTypes$$' -count 1 -v
 	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node/internal/limits -run '^TestTwentyNodes' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node/internal/attest -run '^TestTwentyYearlyVisits$$' -count 1 -v
+	@MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) ./node -run '^TestSevenNodesStayWitnessed_Long$$' -count 1 -v
 	@cd node/thirdparty && MILEPOST_TEST_VERIFIERS="$(abspath $^)" $(TEST) -run '^TestWitnessesAndTimestamps$$' -count 1 -v
 
 upgrade: bin/milepost-$(lastword $(RELEASES)) ## upgrade a cluster of the latest release under load, and check that no record is lost

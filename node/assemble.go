@@ -1,12 +1,15 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"sync"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/node/api"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
@@ -87,8 +90,10 @@ func (n *Node) assembleServices(cfg Config, address string, watchdog *disk.Watch
 		},
 	})
 	n.attester = attest.New(attest.Config{
-		Origin: n.origin, Policy: n.registry.Policy, Leads: n.raft.Leads, Heads: n.heads, Peers: n.peers,
+		Origin: n.origin, Policy: n.registry.Policy, Leads: n.raft.Leads, Term: n.raft.Term, Heads: n.heads, Peers: n.peers,
 		Life: n.life, Metrics: n.metrics, Log: n.log, Now: n.now,
+		KeyPath:    cmp.Or(cfg.submissionKey, n.cluster.KeyPath(witnessing.KeyHolder, keyfile.UseLog)),
+		Passphrase: func() ([]byte, error) { return n.keys.Passphrase(), nil },
 	})
 	n.membership = membership.New(membership.Config{
 		ID: n.id, Address: address, Cluster: n.cluster, Dial: cfg.Dial, State: n.state, Heads: n.heads,

@@ -68,6 +68,18 @@ func (n *Node) endpoints() []api.Endpoint {
 			Says:  "Returns the RFC 3161 token for the checkpoint of a size.",
 		},
 		{
+			Pattern: "GET /v1/cosignatures", Who: api.Nodes, Serve: n.getCosignatures,
+			Query: []api.Parameter{{Name: "have", Says: "size and number of cosignatures of the caller's newest checkpoint"}},
+			Gives: []any{attest.Report{}},
+			Says:  "Returns the latest checkpoints that outside witnesses cosigned, and when each witness may next be asked.",
+		},
+		{
+			Pattern: "GET /v1/submission", Who: api.Members, Serve: n.getSubmission,
+			Query: []api.Parameter{{Name: "size", Says: "tree size of a published checkpoint"}},
+			Gives: []any{api.InText},
+			Says:  "Returns a checkpoint signed with the submission key, as outside witnesses receive it.",
+		},
+		{
 			Pattern: "GET /v1/ledger/{index}", Who: api.Nodes, Serve: n.getLedger,
 			Gives: []any{api.InBytes},
 			Says:  "Returns a committed ledger entry as stored, so that a peer can repair or rebuild its copy.",

@@ -345,3 +345,6 @@ func StoreEntries(dir string, data ...[]byte) error {
 
 // StreamBackup exposes the stream used for automatic backups.
 func (n *Node) StreamBackup(take func(io.Reader) error) error { return n.streamBackup(take) }
+
+// WithoutSubmissionKey hides the submission key from a node, because the nodes of a test share one directory of keys.
+func (c *Config) WithoutSubmissionKey() { c.submissionKey = c.Cluster.Path("no-such.key") }

@@ -79,6 +79,7 @@ type Config struct {
 	wall           func() time.Time                                 // clock for detecting a suspended machine
 	lookEvery      time.Duration                                    // interval between polls of peers
 	stuckAfter     time.Duration                                    // see consensus.Config.StuckAfter
+	submissionKey  string                                           // path of the submission key's file
 	hangTicks      <-chan time.Time                                 // drives the disk watchdog
 	diskCheckEvery time.Duration                                    // interval between disk space checks
 	measure        func(path string) (free, size uint64, err error) // replaces Room for measuring disk space

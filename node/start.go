@@ -89,7 +89,7 @@ func (n *Node) start(cfg Config, entry *cluster.NodeConfig) error {
 	n.life.Run(
 		n.batcher.Run, n.rounds.Run, n.exchange.Run, n.witness.Remember, n.peers.Run,
 		n.membership.Reconcile, n.membership.Discover, n.scrubber.Run, n.scrubber.RunRepairs,
-		n.bootstrapLog, n.logChanges, n.attester.Run,
+		n.bootstrapLog, n.logChanges, n.attester.RunWitnesses, n.attester.RunTimestamps,
 		func(ctx context.Context) { n.watchDisk(ctx, cfg.diskCheckEvery) },
 		func(ctx context.Context) { n.documents.Run(ctx, max(cfg.Scrub, 0)) },
 	)

@@ -47,7 +47,7 @@ func (n *Node) Status() *client.Status {
 		Published: published, Quorum: p.Quorum(), Cosigners: p.Of(), Tolerates: p.Tolerates(),
 		Time: record.FormatUTC(n.now()), Version: client.Build(), Role: "stopped", Supports: n.state.Program.Knows(),
 		NotReady: []client.ErrorBody{}, Silent: n.peers.Silent(), Refused: n.peers.Rejections(), Peers: []client.PeerStatus{},
-		Warnings: n.warnings(), Extensions: extensionTypes(),
+		Warnings: n.warnings(), Extensions: extensionTypes(), SubmissionKey: n.attester.HoldsKey(),
 	}
 	if v := n.heads.Newest(); v != nil {
 		s.TreeSize, s.Root = v.Size, verify.Hex(v.Root)
@@ -100,6 +100,9 @@ func (n *Node) warnings() (all []client.ErrorBody) {
 	}
 	if err := n.noMetrics.Load(); err != nil {
 		all = append(all, api.ErrorBody(*err))
+	}
+	for _, err := range n.attester.Warnings() {
+		all = append(all, api.ErrorBody(err))
 	}
 	return append(all, n.documentWarnings()...)
 }

@@ -16,6 +16,7 @@ contents:
   - {src: node.env, dst: /etc/milepost/node.env, type: config|noreplace, file_info: {mode: 0644}}
   - {src: desk.env, dst: /etc/milepost/desk.env, type: config|noreplace, file_info: {mode: 0644}}
   - {src: web.env, dst: /etc/milepost/web.env, type: config|noreplace, file_info: {mode: 0644}}
+  - {src: monitor.env, dst: /etc/milepost/monitor.env, type: config|noreplace, file_info: {mode: 0644}}
 scripts:
   postinstall: scripts/postinstall.sh
   preremove: scripts/preremove.sh

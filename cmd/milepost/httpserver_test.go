@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestDeskAndWebUnits(t *testing.T) {
+func TestServiceUnits(t *testing.T) {
 	t.Parallel()
 	packaged := func(name string) string { return readFile(t, "../../packaging/"+name) }
 	setting := func(text, name string) string {
@@ -18,7 +18,7 @@ func TestDeskAndWebUnits(t *testing.T) {
 	}
 	_, sandbox, _ := strings.Cut(packaged("milepost.service"), "\nNoNewPrivileges=yes")
 
-	for _, server := range []string{"desk", "web"} {
+	for _, server := range []string{"desk", "web", "monitor"} {
 		name := "milepost-" + server
 		unit := packaged(name + ".service")
 		if setting(unit, "User") != name || !strings.Contains(packaged("milepost.sysusers"), "\nu "+name+" ") {

@@ -2,7 +2,10 @@ package main
 
 import (
 	"encoding/json"
+	"net/http"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -10,13 +13,15 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/internal/rfc3161/tsatest"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
+	"github.com/milepost-log/milepost/internal/testsupport/witnesstest"
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// The procedure of docs/guides/operator/witnesses.md, with a real authority and a witness whose URL is wrong.
+// The procedure of docs/guides/operator/witnesses.md, with a real authority, a strict witness and a witness whose URL
+// is wrong.
 func TestOutsideCommands(t *testing.T) {
 	t.Parallel()
-	authority := tsatest.Start(t, tsatest.Options{})
+	authority := tsatest.Start(t, tsatest.Options{OwnCertificateOnly: true})
 	witness, err := certs.NewCosigner("notary.example", make([]byte, certs.SeedSize), time.Now)
 	nodetest.Must(t, err)
 	s := runOne(t)
@@ -49,16 +54,17 @@ func TestOutsideCommands(t *testing.T) {
 	})
 	want("verify"+check, 0, "none listed in the trust policy")
 	want("verify --require-timestamps"+check, 1, "timestamp_missing", "lists no timestamp authorities")
-	want("outside keys", 0, "origin milepost.example/one/", "key milepost.example/one/")
 
 	root := filepath.Join(authority.Dir, "root.pem")
-	s.write("bundle.pem", readFile(t, root)+readFile(t, root))
-	want("outside add-authority tsa.example bundle.pem "+authority.URL, 2, "policy_outside", "more than one")
+	s.write("bundle.pem", readFile(t, filepath.Join(authority.Dir, "chain.pem"))+readFile(t, root))
+	want("outside add-authority tsa.example "+root+" "+authority.URL, 2, "policy_outside", "omits an intermediate")
+	want("outside add-authority --no-trial tsa.example bundle.pem "+authority.URL, 2, "policy_outside", "exactly one")
 	want("outside add-authority tsa.example cluster.toml "+authority.URL, 2, "policy_outside", "not an X.509")
 	want("outside remove-witness lyon", 2, "policy_outside")
-	decide("outside add-authority --every 1s tsa.example "+root+" "+authority.URL, "1.proposal",
-		"only the trust policy changes", "add timestamp authority tsa.example", "CN=Example timestamping root")
-	decide("outside add-witness "+witness.VKey()+" "+authority.URL, "2.proposal", `add outside witness "notary.example"`)
+	decide("outside add-authority --every 1s tsa.example bundle.pem "+authority.URL, "1.proposal",
+		"only the trust policy changes", "add timestamp authority tsa.example", "CN=Example timestamping chain")
+	want("outside add-witness "+witness.VKey()+" "+authority.URL, 2, "policy_outside", "trial request failed")
+	decide("outside add-witness --no-trial "+witness.VKey()+" "+authority.URL, "2.proposal", `add outside witness "notary.example"`)
 
 	// A key rotation generates the next policy, which retains the outside parties.
 	want("member request node lyon --renew log -o lyon.request", 0)
@@ -79,6 +85,41 @@ func TestOutsideCommands(t *testing.T) {
 	if report.Outside.Timestamped != 1 || report.Entries[0].Timestamp == nil || report.Outside.Witnesses[0].Signed {
 		t.Errorf("%+v", report.Outside)
 	}
+
+	nodetest.Eventually(t, "the doctor's warning", func() bool {
+		output, _ := run("doctor")
+		return strings.Contains(output, "witness notary.example: the response has HTTP status 400 [outside_refused]")
+	})
+
+	// A witness that knows the nodes' log keys works, and continues to work once it has the submission key instead.
+	var keys []string // the submission key is first
+	for _, match := range regexp.MustCompile(`(?m)^key (\S+)$`).FindAllStringSubmatch(want("outside keys", 0, "Created"), -1) {
+		keys = append(keys, match[1])
+	}
+	want("outside list-entry --every 1m https://board.example", 0, "vkey "+keys[0]+"\nqpd 1440\ncontact https://board.example\n")
+	strict := witnesstest.Start(t, "strict.example", 0, keys[1:]...)
+	wantWitnessed := func() {
+		nodetest.Eventually(t, "a witnessed file", func() bool {
+			want("prove "+vin+" -o car.mileproof", 0)
+			_, status := run("verify --require-witnesses 1" + check)
+			return status == 0
+		})
+	}
+	decide("outside remove-witness notary.example", "remove.proposal")
+	nodetest.Must(t, os.Rename(filepath.Join(s.dir, "keys/submission.log.key"), filepath.Join(s.dir, "aside.key")))
+	decide("outside add-witness --every 1s "+strict.Key.VKey()+" "+strict.URL, "strict.proposal", "cosigned the current checkpoint")
+	if wantWitnessed(); strict.Responses(http.StatusConflict) > 0 {
+		t.Error("the nodes did not continue from the trial")
+	}
+	nodetest.Must(t, os.Rename(filepath.Join(s.dir, "aside.key"), filepath.Join(s.dir, "keys/submission.log.key")))
+	want("outside set-key", 2, "policy_outside", "witness_keys")
+	strict.Trust(t, keys[0])
+	decide("outside set-key", "key.proposal", "add submission key")
+	wantWitnessed()
+	if output := want("outside keys", 0, keys[0]); strings.Contains(output, keys[1]) {
+		t.Errorf("a node's key is still offered to witnesses:\n%s", output)
+	}
+	want("monitor --once --state monitor --policy trust.policy", 0, "strict.example")
 
 	decide("outside retire-authority tsa.example", "4.proposal", "(retired)")
 	want("prove "+vin+" -o car.mileproof", 0)

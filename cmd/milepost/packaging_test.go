@@ -109,6 +109,7 @@ func TestRPMPackage(t *testing.T) {
 	for _, path := range []string{
 		"etc/milepost/desk.env", "usr/lib/systemd/system/milepost-desk.service",
 		"etc/milepost/web.env", "usr/lib/systemd/system/milepost-web.service",
+		"etc/milepost/monitor.env", "usr/lib/systemd/system/milepost-monitor.service",
 		"etc/milepost/node.env", "usr/lib/systemd/system/milepost.service", "usr/lib/sysusers.d/milepost.conf", "usr/share/man/man1/milepost.1.gz",
 		"usr/share/zsh/site-functions/_milepost", "usr/share/milepost/cluster.toml"} {
 		if _, err := os.Stat(filepath.Join(root, path)); err != nil {

@@ -3,6 +3,7 @@ package rfc3161
 import (
 	"bytes"
 	"crypto"
+	"crypto/rsa"
 	_ "crypto/sha1" // RFC 3161 identifies the signer's certificate by SHA-1; signatures never use it
 	_ "crypto/sha512"
 	"crypto/x509"
@@ -25,15 +26,15 @@ var (
 
 // digest is a supported hash function, with the signature algorithms that use it.
 type digest struct {
-	oid             asn1.ObjectIdentifier
-	hash            crypto.Hash
-	rsa, pss, ecdsa x509.SignatureAlgorithm
+	oid        asn1.ObjectIdentifier
+	hash       crypto.Hash
+	rsa, ecdsa x509.SignatureAlgorithm
 }
 
 var digests = []digest{
-	{oidSHA256, crypto.SHA256, x509.SHA256WithRSA, x509.SHA256WithRSAPSS, x509.ECDSAWithSHA256},
-	{oidSHA384, crypto.SHA384, x509.SHA384WithRSA, x509.SHA384WithRSAPSS, x509.ECDSAWithSHA384},
-	{oidSHA512, crypto.SHA512, x509.SHA512WithRSA, x509.SHA512WithRSAPSS, x509.ECDSAWithSHA512},
+	{oidSHA256, crypto.SHA256, x509.SHA256WithRSA, x509.ECDSAWithSHA256},
+	{oidSHA384, crypto.SHA384, x509.SHA384WithRSA, x509.ECDSAWithSHA384},
+	{oidSHA512, crypto.SHA512, x509.SHA512WithRSA, x509.ECDSAWithSHA512},
 }
 
 func digestOf(oid asn1.ObjectIdentifier) (digest, bool) {
@@ -97,16 +98,21 @@ func (t *token) checkSignature() (*x509.Certificate, error) {
 	if certificate == nil {
 		return nil, malformed("it does not include the signer's certificate")
 	}
-	algorithm := d.rsa
-	if certificate.PublicKeyAlgorithm == x509.ECDSA {
-		algorithm = d.ecdsa
-	} else if t.signer.Algorithm.Algorithm.Equal(oidPSS) {
-		algorithm = d.pss
-	}
-	if err := certificate.CheckSignature(algorithm, signed, t.signer.Signature); err != nil {
+	if err := t.verifyWith(certificate, d, signed); err != nil {
 		return nil, invalid("the token's signature does not verify")
 	}
 	return certificate, nil
+}
+
+func (t *token) verifyWith(certificate *x509.Certificate, d digest, signed []byte) error {
+	key, isRSA := certificate.PublicKey.(*rsa.PublicKey)
+	switch {
+	case !isRSA:
+		return certificate.CheckSignature(d.ecdsa, signed, t.signer.Signature)
+	case t.signer.Algorithm.Algorithm.Equal(oidPSS):
+		return rsa.VerifyPSS(key, d.hash, sum(d.hash, signed), t.signer.Signature, nil) // accepts any length of salt
+	}
+	return certificate.CheckSignature(d.rsa, signed, t.signer.Signature)
 }
 
 // signerCertificate returns the included certificate that the signed attributes identify, or nil.

@@ -100,7 +100,7 @@ func parseToken(data []byte) (*token, error) {
 	}
 	for _, raw := range signed.Certificates {
 		// Skip other kinds of certificate, such as the attribute certificates that some authorities add.
-		if certificate, err := x509.ParseCertificate(raw.FullBytes); err == nil {
+		if certificate, err := ParseCertificate(raw.FullBytes); err == nil {
 			t.certificates = append(t.certificates, certificate)
 		}
 	}

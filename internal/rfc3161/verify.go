@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"crypto/x509"
+	"errors"
 	"math/big"
 	"slices"
 	"time"
@@ -58,12 +59,30 @@ func (t *token) checkTrust(signer, anchor *x509.Certificate) error {
 	for _, certificate := range t.certificates {
 		options.Intermediates.AddCert(certificate)
 	}
-	// Omit the cause, which can quote names that the token's author chose.
 	if _, err := signer.Verify(options); err != nil {
-		return fault.New("timestamp_foreign", "",
-			"at the token's time, the signer's certificate was not valid under the trusted certificate")
+		return fault.New("timestamp_foreign", "", t.distrust(signer, anchor, err))
 	}
 	return nil
+}
+
+// distrust explains why a chain was rejected. It does not quote the error, which can contain names that the token's
+// author chose.
+func (t *token) distrust(signer, anchor *x509.Certificate, err error) string {
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
+		return "at the token's time, a certificate of the chain had expired or was not yet valid"
+	} else if ok {
+		return "a certificate of the chain does not permit this use"
+	}
+	for range maxCertificates {
+		if bytes.Equal(signer.RawIssuer, anchor.RawSubject) {
+			return "a signature in the chain is not by the trusted certificate's key, or uses an unsupported algorithm"
+		}
+		if signer = issuerOf(signer, t.certificates); signer == nil {
+			break
+		}
+	}
+	return "the token's certificates do not lead to the trusted certificate: " +
+		"the token omits an intermediate CA, or was issued under another CA"
 }
 
 func invalid(why string) error { return fault.New("timestamp_bad", "", why) }

@@ -6,10 +6,12 @@ import (
 	"crypto/rsa"
 	"crypto/x509"
 	"encoding/pem"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -119,6 +121,50 @@ func TestTokensSignedAsCMS(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(authority.Dir, "general.pem"), encoded, 0o600))
 	if _, err := rfc3161.Verify(sign("general.pem"), message, general); fault.Code(err) != "timestamp_foreign" {
 		t.Errorf("a certificate that is not for timestamping: %v", err)
+	}
+}
+
+// Every certificate has an RSASSA-PSS key, and the token's salt is longer than its hash.
+func TestPSSKeys(t *testing.T) {
+	authority := tsatest.Start(t, tsatest.Options{})
+	openssl := func(args string) []byte {
+		command := exec.CommandContext(t.Context(), "openssl", strings.Fields(args)...)
+		command.Dir = authority.Dir
+		output, err := command.Output()
+		must(t, err)
+		return output
+	}
+	const issue = "req -x509 -newkey rsa-pss -noenc -sigopt rsa_pss_saltlen:32 "
+	openssl(issue + "-subj /CN=root -keyout ca.key -out ca.pem")
+	openssl(issue + "-subj /CN=unit -keyout unit.key -out unit.pem -CA ca.pem -CAkey ca.key -addext extendedKeyUsage=critical,timeStamping")
+	must(t, os.WriteFile(filepath.Join(authority.Dir, "token"), authority.Token(message), 0o600))
+	openssl("cms -verify -noverify -inform DER -in token -out content")
+	token := openssl("cms -sign -cades -binary -nodetach -outform DER -econtent_type id-smime-ct-TSTInfo -in content " +
+		"-signer unit.pem -inkey unit.key -keyopt rsa_padding_mode:pss -keyopt rsa_pss_saltlen:64")
+	root, err := rfc3161.ParseCertificate(openssl("x509 -in ca.pem -outform DER"))
+	must(t, err)
+	_, err = rfc3161.Verify(token, message, root)
+	must(t, err)
+	token[len(token)-1] ^= 1
+	if _, err := rfc3161.Verify(token, message, root); fault.Code(err) != "timestamp_bad" {
+		t.Errorf("a forged signature: %v", err)
+	}
+}
+
+func TestAnchorsOfAChain(t *testing.T) {
+	for _, ownOnly := range []bool{false, true} {
+		authority := tsatest.Start(t, tsatest.Options{OwnCertificateOnly: ownOnly})
+		token, want := authority.Token(message), authority.Root
+		if ownOnly {
+			want = authority.Intermediate
+			if _, err := rfc3161.Verify(token, message, authority.Root); !strings.Contains(fmt.Sprint(err), "intermediate") {
+				t.Errorf("under the root alone: %v", err)
+			}
+		}
+		valid, err := rfc3161.Anchors(token, message, []*x509.Certificate{authority.Signer, authority.Intermediate, authority.Root})
+		if must(t, err); !valid[0].Equal(want) {
+			t.Errorf("chose %s, want %s", valid[0].Subject, want.Subject)
+		}
 	}
 }
 

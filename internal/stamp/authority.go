@@ -11,6 +11,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rfc3161"
 )
 
 // directive begins each policy comment that lists an authority.
@@ -18,7 +19,8 @@ const directive = "# timestamp-authority "
 
 // Limits on the authorities of a policy.
 const (
-	MaxAuthorities = 8
+	MaxAuthorities = 64 // including the retired ones
+	maxActive      = 8
 	minInterval    = time.Second
 	maxInterval    = 24 * time.Hour
 )
@@ -46,6 +48,7 @@ func ListsAuthority(line string) bool { return strings.HasPrefix(line, directive
 // Authorities returns the valid authorities of a policy, and an error for the first invalid one. An invalid line is
 // still a valid comment, so only callers that admit a new policy may treat the error as fatal.
 func Authorities(policy string) (all []Authority, first error) {
+	active := 0
 	for line := range strings.Lines(policy) {
 		if !ListsAuthority(line) {
 			continue
@@ -55,10 +58,14 @@ func Authorities(policy string) (all []Authority, first error) {
 		case err != nil:
 		case len(all) == MaxAuthorities:
 			err = fmt.Errorf("a policy can list at most %d authorities", MaxAuthorities)
+		case a.URL != "" && active == maxActive:
+			err = fmt.Errorf("a policy can list at most %d authorities that are not retired", maxActive)
 		case slices.ContainsFunc(all, func(b Authority) bool { return b.Name == a.Name || b.Anchor.Equal(a.Anchor) }):
 			err = errors.New("an earlier line has the same name or certificate")
 		default:
-			all = append(all, a)
+			if all = append(all, a); a.URL != "" {
+				active++
+			}
 		}
 		if err != nil && first == nil {
 			first = fault.New("policy_outside", "", "invalid timestamp authority: "+err.Error())
@@ -77,7 +84,7 @@ func parseAuthority(fields []string) (Authority, error) {
 	}
 	der, err := base64.StdEncoding.Strict().DecodeString(fields[1])
 	if err == nil {
-		a.Anchor, err = x509.ParseCertificate(der)
+		a.Anchor, err = rfc3161.ParseCertificate(der)
 	}
 	if err != nil {
 		return a, errors.New("the certificate is not the base64 of an X.509 certificate")

@@ -72,7 +72,8 @@ type Status struct {
 	Peers     []PeerStatus `json:"peers" doc:"the other nodes"`
 	Warnings  []ErrorBody  `json:"warnings,omitempty" doc:"problems that need attention but do not block records"`
 
-	Extensions []string `json:"extensions,omitempty" doc:"supported record types that no feature level implies"`
+	Extensions    []string `json:"extensions,omitempty" doc:"supported record types that no feature level implies"`
+	SubmissionKey bool     `json:"submission_key,omitempty" doc:"whether the node holds the key that identifies the log to outside witnesses"`
 }
 
 // PeerStatus is a node's view of one peer.

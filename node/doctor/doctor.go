@@ -33,7 +33,7 @@ const (
 // Line is the result of one check.
 type Line struct {
 	State string `json:"state"` // ok, warning or wrong
-	About string `json:"about"` // config, founding, policy, files, keys, member, data, port, disk, clock, peer, tree, version
+	About string `json:"about"` // config, founding, policy, files, keys, member, data, port, disk, clock, peer, tree, version, outside, desk
 	Says  string `json:"says"`
 	Do    string `json:"do,omitempty"` // suggested remedy
 }
@@ -129,6 +129,7 @@ func (d *doctor) examine() {
 	}
 	if d.founding != nil {
 		d.examinePeers()
+		d.examineOutside()
 	}
 }
 

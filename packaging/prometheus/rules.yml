@@ -118,8 +118,15 @@ groups:
         for: 30m
         annotations: {summary: "the {{ $labels.kind }} {{ $labels.name }} is failing: see docs/guides/operator/witnesses.md"}
       - alert: MilepostWitnessConflict
-        expr: increase(milepost_outside_failures_total{code="witness_conflict"}[15m]) > 2
+        expr: increase(milepost_outside_failures_total{code="witness_conflict"}[1h]) > 0
         annotations: {summary: "the witness {{ $labels.name }} reports a checkpoint that is not in this node's log"}
+      - alert: MilepostAnchorExpires
+        expr: min by (name) (milepost_outside_anchor_expiry_timestamp_seconds) - time() < 60 * 86400
+        annotations: {summary: "the certificate of the timestamp authority {{ $labels.name }} expires within 60 days"}
+      - alert: MilepostMonitorWitness
+        expr: milepost_monitor_witness_status{status=~"conflict|unverified|invalid"} == 1
+        for: 15m
+        annotations: {summary: "the witness {{ $labels.name }} serves a checkpoint that the monitor cannot find in the log"}
       - alert: MilepostOutboxRefused
         expr: milepost_outbox_refused > (milepost_outbox_refused offset 1h)
         annotations: {summary: "the log has rejected workshop records: run milepost outbox list"}

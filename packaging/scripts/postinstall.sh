@@ -1,7 +1,7 @@
 #!/bin/sh
 # Creates the users and directories, and restarts services that are running the previous version.
 set -e
-services="milepost milepost-desk milepost-web"
+services="milepost milepost-desk milepost-web milepost-monitor"
 if command -v systemd-sysusers >/dev/null; then
   systemd-sysusers milepost.conf
 fi

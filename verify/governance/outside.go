@@ -8,6 +8,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -27,6 +28,15 @@ func CheckOutside(p *verify.Policy) error {
 	}
 	for _, w := range witnesses {
 		if err := checkURL(w.URL); err != nil {
+			return err
+		}
+	}
+	terms, err := witnessing.Parse(p.Text(), p.Origin())
+	if err != nil {
+		return err
+	}
+	for _, settings := range terms.Witnesses {
+		if err := checkURL(settings.MonitorURL); err != nil {
 			return err
 		}
 	}
@@ -62,7 +72,7 @@ func SplitOutside(p *verify.Policy) (others, parties string) {
 	witnesses := OutsideWitnesses(p)
 	for line := range strings.Lines(p.Text()) {
 		listed := slices.ContainsFunc(witnesses, func(w verify.Witness) bool { return listsWitness(line, w.Name) })
-		if listed || stamp.ListsAuthority(line) {
+		if listed || stamp.ListsAuthority(line) || witnessing.IsLine(line) {
 			parties += line
 		} else {
 			others += line

@@ -7,15 +7,23 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/verify"
 )
 
 // DescribeOutside returns one line for each outside party of a policy.
 func DescribeOutside(p *verify.Policy) (lines []string) {
+	terms, _ := witnessing.Parse(p.Text(), p.Origin()) // CheckOutside reports invalid lines
+	if terms.Key != nil {
+		lines = append(lines, fmt.Sprintf("submission key for outside witnesses %+q", terms.Key.VKey()))
+	}
 	for _, w := range OutsideWitnesses(p) {
 		contact := "not contacted"
 		if w.URL != "" {
-			contact = fmt.Sprintf("at %+q", w.URL)
+			contact = fmt.Sprintf("at %+q every %s", w.URL, terms.Interval(w.Name))
+		}
+		if url := terms.Witnesses[w.Name].MonitorURL; url != "" {
+			contact += fmt.Sprintf(", monitored at %+q", url)
 		}
 		key := w.Key.VKey()
 		if len(key) > 200 { // an ML-DSA key would fill a screen
@@ -23,7 +31,7 @@ func DescribeOutside(p *verify.Policy) (lines []string) {
 		}
 		lines = append(lines, fmt.Sprintf("outside witness %+q %s, key %+q", w.Name, contact, key))
 	}
-	authorities, _ := stamp.Authorities(p.Text()) // CheckOutside reports outsideError lines
+	authorities, _ := stamp.Authorities(p.Text()) // CheckOutside reports invalid lines
 	for _, a := range authorities {
 		contact := "(retired)"
 		if a.URL != "" {
@@ -52,7 +60,8 @@ func outsideChanges(previous, next *verify.Policy) (lines []string) {
 			lines = append(lines, "add "+line)
 		}
 	}
-	if len(OutsideWitnesses(next)) > 0 && !slices.Equal(logKeys(previous), logKeys(next)) {
+	terms, _ := witnessing.Parse(next.Text(), next.Origin())
+	if terms.Key == nil && len(OutsideWitnesses(next)) > 0 && !slices.Equal(logKeys(previous), logKeys(next)) {
 		lines = append(lines, "the log keys change: send the output of `milepost outside keys` to each outside witness afterwards")
 	}
 	return lines

@@ -2,14 +2,15 @@ package codes
 
 var outsideErrors = Section{
 	Title: "Outside witnesses and timestamps",
-	Says:  "See [witnesses.md](guides/operator/witnesses.md) and the desk's [outside services](guides/operator/desk-operations.md#outside-services). " +
+	Says: "See [witnesses.md](guides/operator/witnesses.md) and the desk's " +
+		"[outside services](guides/operator/desk-operations.md#outside-services). " +
 		"None of these errors delays or prevents the acknowledgement of a record.",
 	Codes: []Code{
 		{"witness_missing", refused, 0, "fewer outside witnesses cosigned the file than `--require-witnesses` demands",
 			"run `milepost policy refresh` on the file, and check that your trust policy is current"},
 		{"timestamp_missing", refused, 0, "a record has no valid timestamp, although `--require-timestamps` was given",
 			"wait until the log is next timestamped, then run `milepost policy refresh` on the file"},
-		{"policy_outside", either, 0, "an outside witness or timestamp authority of the policy is invalid or unknown",
+		{"policy_outside", either, 0, "an outside witness or timestamp authority is invalid or unknown, or failed its trial request",
 			"correct the name, key, certificate or URL; `milepost outside list` shows the current ones"},
 		{"outside_unreachable", never, 0, "an outside service did not respond in time",
 			"check the address, and that the machine may make outgoing connections"},
@@ -21,9 +22,11 @@ var outsideErrors = Section{
 			"see [single sign-on](guides/operator/desk-operations.md#single-sign-on)"},
 		{"undelivered", never, 0, "the desk has stopped trying to deliver some mail or webhook messages",
 			"send them again, or discard them, on the page that the hint names"},
-		{"witness_keys", never, 0, "a witness does not know the log, or the log key of the current leader",
+		{"witness_keys", never, 0, "a witness does not know the log, or the key that signed the submission",
 			"send the output of `milepost outside keys` to the witness's operator"},
-		{"witness_conflict", never, 0, "a witness reports a checkpoint that is not in this node's log",
+		{"witness_submission_key", failed, 404, "no reachable node holds the submission key that the policy lists",
+			"copy the [key's file](guides/operator/witnesses.md#the-submission-key) to two or three nodes"},
+		{"witness_conflict", refused, 0, "a witness reports a checkpoint that is not in the log",
 			"[investigate immediately](guides/operator/witnesses.md#failures)"},
 		{"timestamp_form", never, 0, "a timestamp is malformed, too large, or uses an unsupported algorithm",
 			"check the URL, and the [requirements for an authority](guides/operator/witnesses.md#add-a-timestamp-authority)"},
@@ -33,6 +36,8 @@ var outsideErrors = Section{
 			"check that the policy is current, and whether the authority has changed its CA"},
 		{"timestamp_clock", never, 0, "an authority's time differs from the log's time by more than ten minutes",
 			"check the nodes' clocks, then contact the authority"},
+		{"timestamp_anchor", never, 0, "the listed certificate of an active authority expires within 60 days, or has expired",
+			"add the next certificate under a new name, then retire the old one"},
 		{"no_timestamp", failed, 404, "a peer requested a timestamp that this node does not have", "none: the peer retries"},
 	},
 }

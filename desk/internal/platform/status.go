@@ -59,7 +59,9 @@ func (p statusPage) todos(r *ui.Request) (todos ui.Todos, err error) {
 	}
 	services, err := p.Status.Outside(r.Context(), r.Principal)
 	if count := services.FailedWebhooks; count > 0 {
-		todos.Items = append(todos.Items, ui.Todo{Tone: "bad", Text: i18n.M("outside.todo.webhooks", "count", count), URL: "/webhooks"})
+		todos.Items = append(todos.Items, ui.Todo{
+			Tone: "bad", Text: i18n.M("outside.todo.webhooks", "count", count), URL: "/webhooks",
+		})
 	}
 	for _, outage := range services.Outages {
 		if len(todos.Items) == ui.MaxTodos {

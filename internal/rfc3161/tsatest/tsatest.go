@@ -2,6 +2,7 @@
 package tsatest
 
 import (
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/ecdsa"
@@ -28,20 +29,24 @@ import (
 
 // Options selects a variant of the authority. The zero value gives ECDSA and SHA-256.
 type Options struct {
-	Key           crypto.Signer
-	Digest        string    // hash function of the signature, by its OpenSSL name
-	CertificateID string    // hash function that identifies the signer's certificate
-	Expires       time.Time // end of the validity of the signer's certificate
+	Key                crypto.Signer
+	Digest             string    // hash function of the signature, by its OpenSSL name
+	CertificateID      string    // hash function that identifies the signer's certificate
+	OwnCertificateOnly bool      // tokens omit the intermediate CA
+	Status             int       // HTTP status of a successful response; 0 means 200
+	Padding            int       // bytes that are added to the signer's certificate, to enlarge the tokens
+	Expires            time.Time // end of the validity of the signer's certificate
 }
 
 // Authority is a timestamp authority whose certificate was issued by its own intermediate CA and root CA.
 type Authority struct {
-	URL          string
-	Root, Signer *x509.Certificate
-	Dir          string // holds root.pem, chain.pem, signer.pem and signer.key
+	URL                        string
+	Root, Intermediate, Signer *x509.Certificate
+	Dir                        string // holds root.pem, chain.pem, signer.pem and signer.key
 
-	t  testing.TB
-	mu sync.Mutex // serialises calls to OpenSSL, which stores a serial number in Dir
+	t      testing.TB
+	status int
+	mu     sync.Mutex // serialises calls to OpenSSL, which stores a serial number in Dir
 }
 
 const configuration = `[tsa]
@@ -50,7 +55,6 @@ default_tsa = test
 serial = serial
 signer_cert = signer.pem
 signer_key = signer.key
-certs = chain.pem
 default_policy = 1.2.3.4
 digests = sha256
 accuracy = secs:1, millisecs:500
@@ -59,6 +63,7 @@ ordering = yes
 tsa_name = yes
 signer_digest = %s
 ess_cert_id_alg = %s
+%s
 `
 
 // Start creates an authority and serves it on loopback until the test ends.
@@ -67,7 +72,7 @@ func Start(t testing.TB, options Options) *Authority {
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("openssl is not installed")
 	}
-	a := &Authority{t: t, Dir: t.TempDir()}
+	a := &Authority{t: t, Dir: t.TempDir(), status: cmp.Or(options.Status, http.StatusOK)}
 	if options.Key == nil {
 		options.Key = a.newKey()
 	}
@@ -78,7 +83,11 @@ func Start(t testing.TB, options Options) *Authority {
 		options.CertificateID = "sha256"
 	}
 	a.createCertificates(options)
-	a.write("tsa.cnf", fmt.Appendf(nil, configuration, options.Digest, options.CertificateID))
+	chain := "certs = chain.pem"
+	if options.OwnCertificateOnly {
+		chain = ""
+	}
+	a.write("tsa.cnf", fmt.Appendf(nil, configuration, options.Digest, options.CertificateID, chain))
 	a.write("serial", []byte("01\n"))
 	server := httptest.NewServer(a)
 	t.Cleanup(server.Close)
@@ -90,14 +99,18 @@ func (a *Authority) createCertificates(options Options) {
 	rootKey, chainKey := a.newKey(), a.newKey()
 	ca := x509.Certificate{IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
 	a.Root = a.issue("root", ca, rootKey, nil, rootKey)
-	chain := a.issue("chain", ca, chainKey, a.Root, rootKey)
+	a.Intermediate = a.issue("chain", ca, chainKey, a.Root, rootKey)
 
 	// RFC 3161 requires a critical extended key usage, which package x509 does not write.
 	timestamping, err := asn1.Marshal([]asn1.ObjectIdentifier{{1, 3, 6, 1, 5, 5, 7, 3, 8}})
 	a.must(err)
 	usage := pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 37}, Critical: true, Value: timestamping}
 	signer := x509.Certificate{ExtraExtensions: []pkix.Extension{usage}, NotAfter: options.Expires}
-	a.Signer = a.issue("signer", signer, options.Key, chain, chainKey)
+	if options.Padding > 0 {
+		padding := pkix.Extension{Id: asn1.ObjectIdentifier{2, 999, 1}, Value: make([]byte, options.Padding)}
+		signer.ExtraExtensions = append(signer.ExtraExtensions, padding)
+	}
+	a.Signer = a.issue("signer", signer, options.Key, a.Intermediate, chainKey)
 
 	key, err := x509.MarshalPKCS8PrivateKey(options.Key)
 	a.must(err)
@@ -136,6 +149,7 @@ func (a *Authority) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/timestamp-reply")
+	w.WriteHeader(a.status)
 	w.Write(response)
 }
 

@@ -113,6 +113,7 @@ func Removal(id string) jcs.Value {
 // Board acts as the cluster's governors.
 type Board struct {
 	*Harness
+	Outside    []string             // lines about outside parties, which every new policy includes
 	prev       string               // leaf hash of the newest governance record
 	Registered map[string]jcs.Value // each node's latest registration
 
@@ -144,7 +145,7 @@ func (b *Board) PolicyText() []string {
 			lines[i] = strings.Join(words, " ")
 		}
 	}
-	return lines
+	return append(lines, b.Outside...)
 }
 
 // NewKeys creates a node's key files. It returns the registration with the new keys, and the proofs of possession.

@@ -12,6 +12,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/parties"
 	"github.com/milepost-log/milepost/internal/rfc3161"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/log"
@@ -19,9 +20,6 @@ import (
 	"github.com/milepost-log/milepost/node/store"
 	"github.com/milepost-log/milepost/verify"
 )
-
-// clockTolerance is how far an authority's clock may differ from the log's clock.
-const clockTolerance = 10 * time.Minute
 
 // archive stores verified timestamps in heads.db:
 //
@@ -127,7 +125,7 @@ func (a *archive) check(authority stamp.Authority, size uint64, token []byte) (r
 		return statement, err
 	}
 	// An authority with a slow clock would otherwise displace the correct timestamps of earlier checkpoints.
-	if statement.Time.Before(sealed.Add(-clockTolerance)) || statement.Time.After(a.cfg.Now().Add(clockTolerance)) {
+	if statement.Time.Before(sealed.Add(-parties.ClockTolerance)) || statement.Time.After(a.cfg.Now().Add(parties.ClockTolerance)) {
 		return statement, fault.New("timestamp_clock", "",
 			"the authority's time, "+statement.Time.Format(time.RFC3339)+", contradicts the log's clock")
 	}

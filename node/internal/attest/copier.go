@@ -56,7 +56,7 @@ func (a *Attester) Token(name string, size uint64) ([]byte, error) {
 }
 
 func (a *Attester) authority(name string) (stamp.Authority, error) {
-	all := a.parties().authorities
+	all := a.roster().authorities
 	i := slices.IndexFunc(all, func(authority stamp.Authority) bool { return authority.Name == name })
 	if i < 0 {
 		return stamp.Authority{}, fault.New("no_timestamp", "", "the trust policy lists no such timestamp authority")
@@ -78,8 +78,8 @@ type copier struct {
 
 type cursorKey struct{ peer, anchor string }
 
-// tick starts a pass if one is due. Only Attester.Run calls it.
-func (c *copier) tick(listed *parties) {
+// tick starts a pass if one is due. Only RunTimestamps calls it.
+func (c *copier) tick(listed *roster) {
 	interval := copyEvery
 	for _, authority := range listed.authorities {
 		if authority.URL != "" {

@@ -4,7 +4,10 @@
 // outside parties. They and the node's peers may be dead, slow or dishonest: every response is limited in size and
 // time, and is verified before it is used.
 //
-// A cosignature is useful only if its checkpoint includes the file's seal, and a witness will always sign a later
-// checkpoint. Each node therefore asks for itself and stores nothing. A timestamp cannot be obtained again for the
-// past. The leader requests timestamps, and every node copies them from its peers and retains them in heads.db.
+// Only the leader contacts outside parties. It sends a witness at most one request in each declared interval, signed
+// with the log's submission key. If the leader lacks that key, a peer that holds it signs, but only a checkpoint of its
+// own published tree. A new leader first learns from its peers when each witness may next be asked.
+//
+// A witness will always sign a later checkpoint, so followers copy the latest cosignatures and nobody stores them. A
+// timestamp cannot be obtained again for the past, so every node copies them all and retains them in heads.db.
 package attest

@@ -2,6 +2,7 @@ package attest
 
 import (
 	"context"
+	"time"
 
 	"github.com/milepost-log/milepost/internal/stamp"
 )
@@ -20,4 +21,17 @@ func (a *Attester) Store(authority stamp.Authority, size uint64, ms int64, token
 func (a *Attester) CopyFrom(ctx context.Context, peer string, authority stamp.Authority,
 	get func(context.Context, string) ([]byte, error)) error {
 	return a.copier.copyAuthority(ctx, peer, get, authority)
+}
+
+// SetInterval shortens the witnesses' interval, and permits an immediate request. Call it before RunWitnesses.
+func (a *Attester) SetInterval(interval time.Duration) {
+	listed := a.roster()
+	listed.interval = interval
+	a.witnesses.update(func() { clear(a.witnesses.states) })
+}
+
+// Follow processes a report as if it came from the leader.
+func (a *Attester) Follow(report []byte) {
+	a.witnesses.adopt(a.roster(), 0)
+	a.follower.receive(a.roster(), report, nil)
 }

@@ -1,6 +1,7 @@
 package attest_test
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,8 +28,8 @@ type testLog struct {
 	t      *testing.T
 	author *nodetest.Harness // only signs records
 	policy *verify.Policy
-	skew   time.Duration // offset of the log's clock
-	entry  uint64        // index of the latest ledger entry
+	skew   atomic.Int64 // offset of the log's clock, in nanoseconds
+	entry  uint64       // index of the latest ledger entry
 }
 
 var vin = nodetest.VIN(1)
@@ -47,15 +48,19 @@ func newLog(t *testing.T, lines string) *testLog {
 	must(t, err)
 	l.Attester = attest.New(attest.Config{
 		Origin: l.Origin, Policy: func() *verify.Policy { return l.policy }, Heads: l.Heads, Peers: l.Peers,
-		Life: l.Life, Metrics: l.Metrics, Log: l.Log, Now: l.now, Leads: fixture.Raft{}.Leads,
+		Life: l.Life, Metrics: l.Metrics, Log: l.Log, Now: l.now, Leads: fixture.Raft{}.Leads, Term: fixture.Raft{}.Term,
 	})
 	return l
 }
 
-func (l *testLog) now() time.Time { return time.Now().Add(l.skew) }
+func (l *testLog) now() time.Time { return time.Now().Add(time.Duration(l.skew.Load())) }
 
 // grow appends a batch of readings, publishes its checkpoint with any extra lines, and returns the new size.
 func (l *testLog) grow(readings int, extra ...certs.Signer) uint64 {
+	return l.growVehicle(vin, readings, extra...)
+}
+
+func (l *testLog) growVehicle(vin string, readings int, extra ...certs.Signer) uint64 {
 	batch := fsm.Batch{Time: l.now().UnixMilli()}
 	for range readings {
 		batch.Notes = append(batch.Notes, l.author.Reading(vin, 1000))

@@ -1,36 +1,35 @@
 package attest
 
 import (
-	"context"
-	"crypto/rand"
-	"math/big"
-	"net/http"
 	"sync/atomic"
 	"time"
 
-	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/backoff"
+	"github.com/milepost-log/milepost/internal/parties"
 	"github.com/milepost-log/milepost/internal/rfc3161"
 	"github.com/milepost-log/milepost/internal/stamp"
 )
 
-// stampRetry is the longest pause after a failed request to an authority.
+// stampRetry is the longest pause after the first failed request to an authority.
 const stampRetry = time.Minute
 
-// stamper has the published checkpoint timestamped while this node is the leader. Only Attester.Run calls it.
+// stamper has the published checkpoint timestamped while this node is the leader. Only RunTimestamps calls it.
 type stamper struct {
 	cfg       Config
-	remote    *remote
+	client    *parties.Client
+	health    *health
 	archive   *archive
 	schedules map[string]*schedule // by the authority's line in the policy
 }
 
 type schedule struct {
-	busy atomic.Bool // a request is in progress, and its goroutine owns next
-	next time.Time   // earliest time of the next request
+	busy     atomic.Bool // a request is in progress, and its goroutine owns the other fields
+	failures int         // consecutive
+	next     time.Time   // earliest time of the next request
 }
 
 // tick contacts each authority that is due. The requests are concurrent, so that a dead authority delays no other.
-func (s *stamper) tick(listed *parties) {
+func (s *stamper) tick(listed *roster) {
 	var active []string
 	for _, authority := range listed.authorities {
 		if authority.URL == "" || !s.cfg.Leads() {
@@ -53,15 +52,17 @@ func (s *stamper) tick(listed *parties) {
 		s.cfg.Life.Go(func() {
 			defer plan.busy.Store(false)
 			err := s.stamp(authority, published)
-			s.remote.report(kindAuthority, authority.Name, err)
+			s.health.report(kindAuthority, authority.Name, err)
 			pause := authority.Interval
-			if err != nil {
-				pause = min(pause, stampRetry)
+			if plan.failures++; err == nil {
+				plan.failures = 0
+			} else {
+				pause = backoff.Policy{First: min(pause, stampRetry), Max: maxPause}.Pause(plan.failures, err)
 			}
 			plan.next = time.Now().Add(pause)
 		})
 	}
-	s.remote.retain(kindAuthority, active)
+	s.health.retain(kindAuthority, active)
 }
 
 // stamp obtains, verifies and stores a timestamp for the checkpoint of the given size.
@@ -70,33 +71,11 @@ func (s *stamper) stamp(authority stamp.Authority, size uint64) error {
 	if err != nil {
 		return err
 	}
-	nonce, err := rand.Int(rand.Reader, big.NewInt(1<<62))
+	token, at, err := s.client.Timestamp(s.cfg.Life.Context(), authority.URL, text, func(token []byte) (rfc3161.Statement, error) {
+		return s.archive.check(authority, size, token)
+	})
 	if err != nil {
 		return err
 	}
-	request, err := rfc3161.Request(text, nonce)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(s.cfg.Life.Context(), callTimeout)
-	defer cancel()
-	status, response, err := s.remote.post(ctx, authority.URL, rfc3161.RequestType, request, rfc3161.MaxResponse)
-	if err != nil {
-		return err
-	}
-	if status != http.StatusOK {
-		return unexpectedStatus(status)
-	}
-	token, err := rfc3161.TokenOf(response)
-	if err != nil {
-		return err
-	}
-	statement, err := s.archive.check(authority, size, token)
-	if err != nil {
-		return err
-	}
-	if statement.Nonce == nil || statement.Nonce.Cmp(nonce) != 0 {
-		return fault.New("timestamp_bad", "", "the token was issued for another request")
-	}
-	return s.archive.put(authority, timestamp{Entry{size, statement.Time.UnixMilli()}, token})
+	return s.archive.put(authority, timestamp{Entry{size, at.UnixMilli()}, token})
 }

@@ -3,9 +3,13 @@ package attest_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"math/big"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -89,9 +93,9 @@ func TestRejectedAuthorities(t *testing.T) {
 	foreign.URL = replay.URL
 	nodetest.WantCode(t, l.Stamp(foreign, size), "timestamp_bad")
 
-	l.skew = -time.Hour
+	l.skew.Store(int64(-time.Hour))
 	nodetest.WantCode(t, l.Stamp(authority, size), "timestamp_clock")
-	l.skew = time.Hour
+	l.skew.Store(int64(time.Hour))
 	nodetest.WantCode(t, l.Stamp(authority, l.grow(1)), "timestamp_clock")
 	if stored := l.stored(); len(stored) > 0 {
 		t.Errorf("stored %v", stored)
@@ -180,5 +184,52 @@ func TestLongHistoryStaysWithinLimits(t *testing.T) {
 	must(t, err)
 	if size := len(proof.Checkpoint); size < verify.MaxCheckpoint/2 {
 		t.Errorf("the checkpoint has only %d bytes, so the test does not reach the limits", size)
+	}
+}
+
+// Every visit of twenty years retains its own timestamp. The larger tokens need the space of a second checkpoint.
+func TestTwentyYearlyVisits(t *testing.T) {
+	t.Parallel()
+	for _, padding := range []int{4500, 10_500} { // tokens of about 6 and 12 kB
+		server := tsatest.Start(t, tsatest.Options{Padding: padding, Status: http.StatusCreated})
+		authority := stamp.Authority{Name: "tsa.example", Anchor: server.Root, URL: server.URL, Interval: time.Hour}
+		l := newLog(t, authority.String()+"\n")
+		for range 20 {
+			must(t, l.Stamp(authority, l.grow(3)))
+		}
+		f, stored := l.prove(), l.stored()
+		found := l.evidence(f)
+		for i, entry := range f.History(f.Subject).Entries {
+			if got := found.Timestamps[entry.Index].Time; got.UnixMilli() != stored[i/3].Time {
+				t.Fatalf("with %d bytes of padding, visit %d is dated %v", padding, i/3, got)
+			}
+		}
+		if len(f.Bridges) != padding/10_000 {
+			t.Errorf("%d bridges with %d bytes of padding", len(f.Bridges), padding)
+		}
+		verifyWithReleases(t, l, f)
+	}
+}
+
+// verifyWithReleases runs the verifiers that `make verifiers` supplies. Those that know timestamps must find them all.
+func verifyWithReleases(t *testing.T, l *testLog, f *verify.File) {
+	file, policy := filepath.Join(t.TempDir(), "car.mileproof"), filepath.Join(t.TempDir(), "trust.policy")
+	must(t, errors.Join(os.WriteFile(file, f.Bytes(), 0o600), os.WriteFile(policy, []byte(l.policy.Text()), 0o600)))
+	for program := range strings.FieldsSeq(os.Getenv("MILEPOST_TEST_VERIFIERS")) {
+		output, err := exec.CommandContext(t.Context(), program, "verify", file, "--policy", policy).CombinedOutput()
+		if text := string(output); err != nil || strings.Contains(text, "Timestamps:") && !strings.Contains(text, "60 of 60") {
+			t.Errorf("%s: %v\n%s", program, err, output)
+		}
+	}
+}
+
+func TestWarningBeforeAnAnchorExpires(t *testing.T) {
+	t.Parallel()
+	l, authority, _ := stampedLog(t)
+	for days, want := range map[time.Duration]int{61: 0, 59: 1, -1: 1} {
+		l.skew.Store(int64(time.Until(authority.Anchor.NotAfter) - days*24*time.Hour))
+		if got := l.Warnings(); len(got) != want || want > 0 && fault.Code(got[0]) != "timestamp_anchor" {
+			t.Errorf("%d days before the expiry: %v", days, got)
+		}
 	}
 }

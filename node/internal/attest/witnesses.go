@@ -1,202 +1,194 @@
 package attest
 
 import (
+	"cmp"
 	"context"
-	"errors"
+	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
-	"github.com/milepost-log/milepost/node/internal/lifecycle"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/verify"
 )
 
-const (
-	witnessEvery = time.Minute            // interval between rounds while nobody requests a proof
-	roundGap     = 500 * time.Millisecond // minimum time between two rounds, which limits the load on a witness
-	proofWait    = 2 * time.Second        // how long a proof file waits for responsive witnesses
-	bridgeWait   = 5 * time.Second        // how long a requested bridge waits for any witness
-)
+// maxRounds allows proofs to use one round while the next is incomplete.
+const maxRounds = 2
 
-// witnesses submits published checkpoints to the outside witnesses, in rounds that concurrent requests share.
+// witnesses holds what this node knows about the outside witnesses: their latest cosignatures, and when each may next
+// be asked. The submitter writes it on the leader, and the follower on other nodes.
 type witnesses struct {
-	cfg    Config
-	remote *remote
+	wakeup chan struct{} // makes RunWitnesses act immediately
 
-	mu     sync.Mutex
-	latest *round                   // nil before the first round
-	states map[string]*witnessState // by verifier key
+	mu      sync.Mutex
+	policy  *verify.Policy           // the policy that the rounds satisfy
+	rounds  []round                  // in ascending order of size
+	states  map[string]*witnessState // by verifier key
+	cutOff  bool                     // this follower's latest request to the leader failed
+	waiters int                      // proofs that are waiting
+	changed chan struct{}            // closed and replaced after every change
 }
 
 type witnessState struct {
-	last    *call       // the latest call; guarded by witnesses.mu
-	size    uint64      // tree size that the witness last reported; owned by the call in progress
-	lagging atomic.Bool // the latest call failed or took longer than proofWait
+	size      uint64    // tree size that the witness last reported
+	notBefore time.Time // earliest time of the next request
+	busy      bool      // a request is in progress
+	lagging   bool      // the latest request failed or was slow, so nothing waits for this witness
+
+	// The remaining fields are used only on the leader.
+	failures  int    // consecutive
+	lostRaces int    // consecutive
+	ahead     uint64 // size beyond this node's tree that the witness reported in its latest response, or 0
 }
 
-// round is the submission of one checkpoint to all witnesses. It is immutable, apart from the results of its calls.
+// round is a checkpoint that at least one witness has cosigned. It is immutable.
 type round struct {
-	verify.Checkpoint
-	note    *certs.Note // as published
-	policy  *verify.Policy
-	started time.Time
-	calls   []*call
-}
-
-// call is the submission of a checkpoint to one witness. The fields sig and err are valid once done is closed.
-type call struct {
-	state *witnessState
 	size  uint64
-	done  chan struct{}
-	sig   certs.Sig
-	err   error
+	root  [32]byte
+	note  *certs.Note          // with the nodes' signatures
+	time  time.Time            // when the nodes signed
+	signs map[string]certs.Sig // verified cosignatures, by verifier key
 }
 
-func (c *call) finished() bool {
-	select {
-	case <-c.done:
-		return true
-	default:
-		return false
-	}
-}
+func (r round) has(witness verify.Witness) bool { return r.signs[witness.Key.VKey()].Bytes != nil }
 
-func (c *call) failed() bool { return c.finished() && c.err != nil }
-
-// tick starts a round if the witnesses have not been contacted recently.
-func (w *witnesses) tick(listed *parties) {
-	var names []string
-	for _, witness := range listed.witnesses {
-		names = append(names, witness.Name)
-	}
-	w.remote.retain(kindWitness, names)
-	w.mu.Lock()
-	due := w.latest == nil || w.latest.policy != listed.policy || time.Since(w.latest.started) >= witnessEvery
-	w.mu.Unlock()
-	if due && len(names) > 0 {
-		_, published, _ := w.cfg.Heads.State()
-		w.roundFor(listed, published)
-	}
-}
-
-// collect returns a round for a checkpoint of at least the given size, or nil. It waits for the round's signatures
-// until ctx ends. Unless the caller is patient, it does not wait for lagging witnesses.
-func (w *witnesses) collect(ctx context.Context, listed *parties, size uint64, patient bool) (best *round) {
-	for {
-		if r := w.roundFor(listed, size); r != nil {
-			overtaken := r.wait(ctx, patient)
-			if best == nil || len(r.signatures()) >= len(best.signatures()) {
-				best = r
-			}
-			if !overtaken {
-				return best
-			}
-		}
-		if !patient && w.allLagging(listed) || !lifecycle.Sleep(ctx, roundGap/10) {
-			return best
-		}
-	}
-}
-
-func (w *witnesses) allLagging(listed *parties) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return !slices.ContainsFunc(listed.witnesses, func(witness verify.Witness) bool {
-		state := w.states[witness.Key.VKey()]
-		return state == nil || !state.lagging.Load()
-	})
-}
-
-// roundFor returns a round for a checkpoint of at least the given size, and starts one if necessary. It returns nil if
-// a new round is needed but cannot start yet.
-func (w *witnesses) roundFor(listed *parties, size uint64) *round {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if r := w.latest; r != nil {
-		covers, recent := r.Size >= size && r.policy == listed.policy, time.Since(r.started) < roundGap
-		if covers && (recent || !slices.ContainsFunc(r.calls, (*call).failed)) {
-			return r
-		}
-		if recent {
-			return nil
-		}
-	}
-	head := w.cfg.Heads.Current()
-	if head == nil {
-		return nil
-	}
-	head.View.Release()
-	checkpoint, note, err := verify.ParseCheckpoint(head.Note)
-	if err != nil {
-		return nil // unreachable: the checkpoint was parsed before it was published
-	}
-	r := &round{Checkpoint: *checkpoint, note: note, policy: listed.policy, started: time.Now()}
-	for _, witness := range listed.witnesses {
-		r.calls = append(r.calls, w.start(r, witness))
-	}
-	w.latest = r
-	return r
-}
-
-// start submits a round's checkpoint to a witness, unless an earlier round has done so. The caller holds mu.
-func (w *witnesses) start(r *round, witness verify.Witness) *call {
-	state := w.states[witness.Key.VKey()]
-	if state == nil {
-		state = &witnessState{}
-		w.states[witness.Key.VKey()] = state
-	}
-	previous := state.last
-	if previous != nil && previous.size == r.Size && !previous.failed() {
-		return previous
-	}
-	c := &call{state: state, size: r.Size, done: make(chan struct{})}
-	state.last = c
-	started := w.cfg.Life.Go(func() {
-		defer close(c.done)
-		ctx, cancel := context.WithTimeout(w.cfg.Life.Context(), callTimeout)
-		defer cancel()
-		slow := time.AfterFunc(proofWait, func() { state.lagging.Store(true) })
-		if previous != nil {
-			<-previous.done // a witness accepts checkpoints only in order; the previous call has an earlier deadline
-		}
-		c.sig, c.err = w.submit(ctx, r, witness, state)
-		prompt, overtaken := slow.Stop(), errors.Is(c.err, errOvertaken)
-		state.lagging.Store(!prompt || c.err != nil && !overtaken)
-		if !overtaken {
-			w.remote.report(kindWitness, witness.Name, c.err)
-		}
-	})
-	if !started {
-		c.err = lifecycle.ErrStopped
-		close(c.done)
-	}
-	return c
-}
-
-// wait waits for the round's calls, and reports whether a witness needs a later checkpoint.
-func (r *round) wait(ctx context.Context, patient bool) (overtaken bool) {
-	for _, c := range r.calls {
-		if !patient && c.state.lagging.Load() {
-			continue
-		}
-		select {
-		case <-c.done:
-			overtaken = overtaken || errors.Is(c.err, errOvertaken)
-		case <-ctx.Done():
-			return false
-		}
-	}
-	return overtaken
-}
-
-// signatures returns the verified cosignatures that have arrived so far.
-func (r *round) signatures() (sigs []certs.Sig) {
-	for _, c := range r.calls {
-		if c.finished() && c.err == nil {
-			sigs = append(sigs, c.sig)
-		}
+func (r round) cosignatures() (sigs []certs.Sig) {
+	for _, key := range slices.Sorted(maps.Keys(r.signs)) {
+		sigs = append(sigs, r.signs[key])
 	}
 	return sigs
+}
+
+func newWitnesses() *witnesses {
+	return &witnesses{wakeup: make(chan struct{}, 1), states: map[string]*witnessState{}, changed: make(chan struct{})}
+}
+
+func (w *witnesses) wake() {
+	select {
+	case w.wakeup <- struct{}{}:
+	default:
+	}
+}
+
+// update runs a function under the lock, and then wakes the waiting proofs.
+func (w *witnesses) update(change func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	change()
+	close(w.changed)
+	w.changed = make(chan struct{})
+}
+
+// state returns the state of a witness. The caller holds mu.
+func (w *witnesses) state(witness verify.Witness) *witnessState {
+	key := witness.Key.VKey()
+	if w.states[key] == nil {
+		w.states[key] = &witnessState{}
+	}
+	return w.states[key]
+}
+
+// newest returns the latest round, or the zero value. The caller holds mu.
+func (w *witnesses) newest() round {
+	if len(w.rounds) == 0 {
+		return round{}
+	}
+	return w.rounds[len(w.rounds)-1]
+}
+
+// adopt applies a change of policy, given the size of this node's tree. It discards the earlier rounds, because a
+// bridge must satisfy the current policy.
+func (w *witnesses) adopt(listed *roster, newest uint64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.policy == listed.policy {
+		return
+	}
+	w.policy, w.rounds = listed.policy, nil
+	for _, witness := range listed.witnesses {
+		if trial, tried := listed.trials[witness.Name]; tried && trial.Size <= newest {
+			state := w.state(witness)
+			state.size = max(state.size, trial.Size)
+			state.postpone(time.Now().Add(min(time.Until(trial.Time), 0) + listed.interval))
+		}
+	}
+}
+
+// add merges a round with the known ones. The caller holds mu.
+func (w *witnesses) add(listed *roster, r round) {
+	if listed.policy != w.policy || len(r.signs) == 0 {
+		return
+	}
+	i, known := slices.BinarySearchFunc(w.rounds, r.size, func(r round, size uint64) int { return cmp.Compare(r.size, size) })
+	if known {
+		maps.Copy(r.signs, w.rounds[i].signs)
+		w.rounds[i] = r
+		return
+	}
+	w.rounds = slices.Insert(w.rounds, i, r)
+	w.rounds = w.rounds[max(0, len(w.rounds)-maxRounds):]
+}
+
+// oldestSize returns the size of the oldest round, or 0.
+func (w *witnesses) oldestSize() uint64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.rounds) == 0 {
+		return 0
+	}
+	return w.rounds[0].size
+}
+
+// postpone forbids requests before a time.
+func (w *witnesses) postpone(listed *roster, until time.Time) {
+	w.update(func() {
+		for _, witness := range listed.witnesses {
+			w.state(witness).postpone(until)
+		}
+	})
+}
+
+func (s *witnessState) postpone(until time.Time) {
+	if until.After(s.notBefore) {
+		s.notBefore = until
+	}
+}
+
+// await returns the usable round with the most cosignatures, which may be the zero value. It waits for at most one
+// interval, and only while a missing witness will be asked in time. Unless the caller is patient, it does not wait for
+// lagging witnesses.
+func (w *witnesses) await(ctx context.Context, listed *roster, usable func(round) bool, patient bool) round {
+	deadline := time.Now().Add(min(listed.interval, witnessing.MaxWait))
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.waiters++
+	defer func() { w.waiters-- }()
+	for woken := false; ; woken = true {
+		var best round
+		for _, r := range w.rounds {
+			if w.policy == listed.policy && usable(r) && len(r.signs) >= len(best.signs) {
+				best = r
+			}
+		}
+		expected := slices.ContainsFunc(listed.witnesses, func(witness verify.Witness) bool {
+			state := w.state(witness)
+			return !best.has(witness) && (patient || !state.lagging) && (state.busy || !state.notBefore.After(deadline))
+		})
+		if !expected || w.cutOff || ctx.Err() != nil {
+			return best
+		}
+		if !woken {
+			w.wake()
+		}
+		changed := w.changed
+		w.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+		w.mu.Lock()
+	}
 }

@@ -1,18 +1,23 @@
 package attest_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
+	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/attest"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -21,8 +26,22 @@ type respondFunc func(w http.ResponseWriter, sign func(unixSeconds uint64) strin
 
 func honest(w http.ResponseWriter, sign func(uint64) string) { io.WriteString(w, sign(1)) }
 
-// witnessedLog returns a log with one simulated witness. The real litewitness is tested in node/thirdparty.
+// witnessedLog returns a log with one simulated witness, which is asked every 20 ms. The policy has no submission key,
+// like that of an earlier version. The real litewitness is tested in node/thirdparty.
 func witnessedLog(t *testing.T, respond respondFunc) (*testLog, certs.Signer) {
+	l, key := newWitnessedLog(t, respond)
+	l.submitEvery(20 * time.Millisecond)
+	return l, key
+}
+
+func (l *testLog) submitEvery(interval time.Duration) {
+	l.SetInterval(interval)
+	var running sync.WaitGroup
+	running.Go(func() { l.RunWitnesses(l.t.Context()) })
+	l.t.Cleanup(running.Wait)
+}
+
+func newWitnessedLog(t *testing.T, respond respondFunc) (*testLog, certs.Signer) {
 	key, err := certs.NewCosigner("notary.example", make([]byte, certs.SeedSize), time.Now)
 	must(t, err)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -72,36 +91,99 @@ func TestCosignatureIsAddedOnce(t *testing.T) {
 	l.evidence(l.prove())
 }
 
-// Another node submits a later checkpoint first, so the file needs a bridge to that checkpoint.
-func TestOvertakenCheckpointGetsBridge(t *testing.T) {
+// Other nodes get in first, as nodes of an earlier version do during an upgrade.
+func TestLostRacesAreNoFailure(t *testing.T) {
 	t.Parallel()
-	// A proof waits only briefly, so a very slow machine may need another attempt with a new log.
-	nodetest.Eventually(t, "a witnessed file", func() bool {
-		var ahead atomic.Uint64
-		asked, grown := make(chan struct{}), make(chan struct{})
-		l, _ := witnessedLog(t, func(w http.ResponseWriter, sign func(uint64) string) {
-			if size := ahead.Swap(0); size > 0 {
-				w.WriteHeader(http.StatusConflict)
-				fmt.Fprintln(w, size)
-				close(asked)
-				return
-			}
-			honest(w, sign)
-		})
-		ahead.Store(l.grow(1) + 2) // the next batch has one record and a seal
-		go func() {
-			defer close(grown)
-			<-asked
-			l.grow(1)
-		}()
-		f := l.prove()
-		<-grown
-		witnessed := l.evidence(f).Witnessed() == 1
-		if witnessed && (len(f.Bridges) != 1 || len(l.failures()) > 0) {
-			t.Errorf("%d bridges, failures %q", len(f.Bridges), l.failures())
+	var requests atomic.Int64
+	l, _ := newWitnessedLog(t, func(w http.ResponseWriter, sign func(uint64) string) {
+		if n := requests.Add(1); n <= 6 {
+			w.WriteHeader(http.StatusConflict)
+			fmt.Fprintln(w, n)
+			return
 		}
-		return witnessed
+		honest(w, sign)
 	})
+	l.grow(8)
+	l.submitEvery(20 * time.Millisecond)
+	if l.witnessed(); len(l.failures()) > 0 || len(l.Warnings()) > 0 {
+		t.Errorf("failures %q, warnings %v", l.failures(), l.Warnings())
+	}
+}
+
+func TestRetryAfterIsHonoured(t *testing.T) {
+	t.Parallel()
+	var requests atomic.Int64
+	l, _ := witnessedLog(t, func(w http.ResponseWriter, _ func(uint64) string) {
+		requests.Add(1)
+		w.Header().Set("Retry-After", "600")
+		w.WriteHeader(http.StatusTooManyRequests)
+	})
+	l.grow(1)
+	nodetest.Eventually(t, "a warning", func() bool { return len(l.Warnings()) == 1 })
+	for range 10 {
+		l.grow(1)
+		l.prove()
+	}
+	if wait := l.Report("").Witnesses["notary"].Wait; requests.Load() != 1 || wait < 540_000 {
+		t.Errorf("%d requests, and the next in %d ms", requests.Load(), wait)
+	}
+}
+
+// The witness may be asked only once during this test.
+func TestProofUnderAnEarlierWitnessedCheckpoint(t *testing.T) {
+	t.Parallel()
+	l, _ := newWitnessedLog(t, honest)
+	witnessed := l.grow(1)
+	l.submitEvery(time.Hour)
+	l.witnessed()
+	wantProof := func(what string, size uint64, witnesses int) {
+		t.Helper()
+		f := l.prove()
+		seal, err := verify.ParseSeal(f.Seal)
+		if must(t, err); seal.Index+1 != size || l.evidence(f).Witnessed() != witnesses {
+			t.Errorf("%s: seal %d with %d witnesses", what, seal.Index, l.evidence(f).Witnessed())
+		}
+	}
+	current := l.growVehicle(nodetest.VIN(2), 1)
+	wantProof("after another vehicle's record", witnessed, 1)
+	l.skew.Store(int64(5 * time.Minute))
+	wantProof("five minutes later", current, 0)
+	l.skew.Store(0)
+	wantProof("after the vehicle's own record", l.grow(1), 0)
+}
+
+func TestFollowerVerifiesTheLeadersCosignatures(t *testing.T) {
+	t.Parallel()
+	l, key := newWitnessedLog(t, honest)
+	l.grow(1)
+	l.SetInterval(time.Millisecond)
+	var published string
+	must(t, l.Heads.View(func(h *heads.Head) error {
+		published = string(h.Note)
+		return nil
+	}))
+	genuine, err := key.Sign(l.publishedText())
+	must(t, err)
+	forged, err := key.Sign([]byte((&verify.Checkpoint{Origin: l.Origin, Size: 1}).Text()))
+	must(t, err)
+	junk := (&stamp.Line{Authority: "tsa.example"}).Sig().Line() // would cause a warning
+	for _, c := range []struct {
+		checkpoint string
+		witnessed  int
+	}{
+		{published + forged.Line(), 0},
+		{string(l.publishedText()) + "\n" + genuine.Line(), 0}, // without a quorum
+		{published + junk + genuine.Line(), 1},
+	} {
+		report, err := json.Marshal(attest.Report{Checkpoints: []string{c.checkpoint}})
+		must(t, err)
+		if l.Follow(report); l.evidence(l.prove()).Witnessed() != c.witnessed {
+			t.Errorf("want %d witnesses after %.200q", c.witnessed, c.checkpoint)
+		}
+	}
+	if copied := l.Report("").Checkpoints; len(copied) != 1 || strings.Contains(copied[0], junk) {
+		t.Errorf("copied %.200q", copied)
+	}
 }
 
 // A witness has signed a larger tree than the leader has, as after a forged submission or a loss of records.

@@ -27,6 +27,7 @@ type Set struct {
 
 	OutsideUp       *prometheus.GaugeVec
 	OutsideFailures *prometheus.CounterVec
+	AnchorExpiry    *prometheus.GaugeVec
 }
 
 // New creates the metrics and registers them in a new registry.
@@ -99,15 +100,19 @@ func New() *Set {
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15)}, []string{"file"}),
 		OutsideUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "milepost_outside_up",
-			Help: "1 if the latest request to an outside witness or timestamp authority succeeded; only the leader reports authorities.",
+			Help: "1 if the latest use of an outside witness, a timestamp authority or the submission key succeeded; only the leader reports it.",
 		}, []string{"kind", "name"}),
 		OutsideFailures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "milepost_outside_failures_total",
 			Help: "Failed requests to an outside witness or timestamp authority, by error code.",
 		}, []string{"kind", "name", "code"}),
+		AnchorExpiry: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "milepost_outside_anchor_expiry_timestamp_seconds",
+			Help: "Unix time, in seconds, at which the listed certificate of an active timestamp authority expires.",
+		}, []string{"name"}),
 	}
 	m.Registry.MustRegister(m.Refusals, m.ConnsRefused, m.Skipped, m.RefusedHeads, m.RefusedEntries, m.PeerRefusals,
-		m.Cosigned, m.RoundSeconds, m.CosignSeconds, m.StoreSeconds, m.OutsideUp, m.OutsideFailures,
+		m.Cosigned, m.RoundSeconds, m.CosignSeconds, m.StoreSeconds, m.OutsideUp, m.OutsideFailures, m.AnchorExpiry,
 		m.ScrubPasses, m.Scrubbed, m.ScrubLeaves, m.DamageFound, m.DamageMended, m.Damaged,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m

@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/parties"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/heads"
 )
@@ -79,14 +80,7 @@ const maxCosignResponse = 64 << 10
 
 // FormatCosignRequest encodes the body of an add-checkpoint request.
 func FormatCosignRequest(r *CosignRequest) []byte {
-	var b strings.Builder
-	fmt.Fprintf(&b, "old %d\n", r.Old)
-	for _, h := range r.Proof {
-		b.WriteString(base64.StdEncoding.EncodeToString(h[:]) + "\n")
-	}
-	b.WriteString("\n")
-	b.Write(r.Checkpoint)
-	return []byte(b.String())
+	return parties.FormatSubmission(r.Old, r.Proof, r.Checkpoint)
 }
 
 // ParseCosignRequest parses the body of an add-checkpoint request. It accepts only the canonical encoding.

@@ -30,9 +30,10 @@ import (
 func MonitorCommand() *cli.Command {
 	return &cli.Command{
 		Name: "monitor", Usage: "follow every node's checkpoints and detect a fork, without a member key",
-		Description: "Verifies that the nodes' signed checkpoints are consistent with each other and with all earlier\n" +
-			"ones. It learns other nodes and later policies from the log, and saves evidence in DIR/evidence.\n" +
-			"Exit status with --once: 0 consistent, 1 fork, 2 nothing could be checked, 3 a node needs attention.",
+		Description: "Verifies that the nodes' signed checkpoints are consistent with each other, with all earlier ones and\n" +
+			"with those of the outside witnesses. It learns other nodes and later policies from the log, and saves\n" +
+			"evidence in DIR/evidence.\n" +
+			"Exit status with --once: 0 consistent, 1 fork or conflict, 2 nothing could be checked, 3 attention is needed.",
 		Flags: append([]cli.Flag{
 			command.PolicyFlag, command.ConfigFlag, command.DirFlag,
 			&cli.StringFlag{Name: "state", Usage: "store checkpoints and evidence in `DIR`"},
@@ -167,14 +168,13 @@ func printMonitorReport(out io.Writer, report *forkwatch.Report) {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tLEAVES\tSTATUS")
 	for _, node := range report.Nodes {
-		leaves, status := "-", string(node.Status)
-		if node.Size != 0 {
-			leaves = fmt.Sprint(node.Size)
-		}
-		if node.Detail != "" {
-			status += ": " + node.Detail
-		}
-		fmt.Fprintf(table, "%s\t%s\t%s\n", node.ID, leaves, status)
+		printMonitorRow(table, node.ID, node.Size, node.Status, node.Detail)
+	}
+	if len(report.Witnesses) > 0 {
+		fmt.Fprintln(table, "\nWITNESS\tLEAVES\tSTATUS")
+	}
+	for _, witness := range report.Witnesses {
+		printMonitorRow(table, witness.Name, witness.Size, witness.Status, witness.Detail)
 	}
 	table.Flush()
 	if report.GovernanceProblem != "" {
@@ -183,6 +183,17 @@ func printMonitorReport(out io.Writer, report *forkwatch.Report) {
 	if len(report.Evidence) > 0 {
 		fmt.Fprintf(out, "\nEvidence of a fork:\n  %s\n", strings.Join(report.Evidence, "\n  "))
 	}
+}
+
+func printMonitorRow(table io.Writer, name string, size uint64, status forkwatch.Status, detail string) {
+	leaves := "-"
+	if size != 0 {
+		leaves = fmt.Sprint(size)
+	}
+	if detail != "" {
+		detail = ": " + detail
+	}
+	fmt.Fprintf(table, "%s\t%s\t%s%s\n", name, leaves, status, detail)
 }
 
 func monitorContinuously(c *cli.Context, cfg forkwatch.Config) error {

@@ -9,6 +9,7 @@
 // file per node, plus the latest checkpoint and the governance history. It is synced before a round is reported, and
 // must be protected like the trust policy.
 //
-// The package compares only the views that nodes show to this monitor. It checks neither records nor the index of
-// histories.
+// The package compares the views that nodes show to this monitor, and the checkpoints that the policy's outside
+// witnesses publish. A witness's conflicting checkpoint is an alarm but not proof of a fork, because it needs no quorum.
+// The package checks neither records nor the index of histories.
 package forkwatch

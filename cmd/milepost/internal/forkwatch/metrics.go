@@ -20,6 +20,8 @@ var (
 		"1 if the monitor has a verified list of the log's nodes, otherwise 0.", nil, nil)
 	nodeStatusMetric = prometheus.NewDesc("milepost_monitor_node_status",
 		"1 for the status that the monitor gives to the node, and 0 for every other status.", []string{"node", "status"}, nil)
+	witnessStatusMetric = prometheus.NewDesc("milepost_monitor_witness_status",
+		"1 for the status that the monitor gives to the outside witness, and 0 for every other status.", []string{"name", "status"}, nil)
 	nodeSizeMetric = prometheus.NewDesc("milepost_monitor_node_tree_size",
 		"Leaves in the checkpoint that the node served to the monitor; 0 if it served no valid one.", []string{"node"}, nil)
 )
@@ -46,6 +48,11 @@ func (w *Watcher) collect(out chan<- prometheus.Metric) {
 	gauge(roundMetric, float64(last.report.At.Unix()))
 	gauge(storageMetric, oneIf(last.failed))
 	gauge(governanceMetric, oneIf(last.report.GovernanceProblem == ""))
+	for _, witness := range last.report.Witnesses {
+		for _, status := range WitnessStatuses {
+			gauge(witnessStatusMetric, oneIf(witness.Status == status), witness.Name, string(status))
+		}
+	}
 	for _, node := range last.report.Nodes {
 		gauge(nodeSizeMetric, float64(node.Size), node.ID)
 		for _, status := range Statuses {

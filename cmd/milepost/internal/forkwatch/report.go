@@ -61,6 +61,8 @@ type Report struct {
 	Size   uint64       `json:"size"` // of the latest consistent checkpoint; 0 if there is none yet
 	Nodes  []NodeReport `json:"nodes"`
 
+	Witnesses []WitnessReport `json:"witnesses,omitempty"` // the outside witnesses that have a URL
+
 	// GovernanceProblem is empty unless the monitor may be missing nodes or policy changes.
 	GovernanceProblem string `json:"governance_problem,omitempty"`
 
@@ -72,7 +74,7 @@ func (r *Report) HasFork() bool {
 	return len(r.Evidence) > 0 || slices.ContainsFunc(r.Nodes, func(n NodeReport) bool { return n.Status == Forked })
 }
 
-// Err summarises the report. Error codes: fork, monitor_blind, monitor_degraded.
+// Err summarises the report. Error codes: fork, witness_conflict, monitor_blind, monitor_degraded.
 func (r *Report) Err() error {
 	var problems []string
 	blind := true
@@ -82,6 +84,14 @@ func (r *Report) Err() error {
 			problems = append(problems, fmt.Sprintf("%s: %s", node.ID, node.Status))
 		}
 	}
+	conflicting := ""
+	for _, witness := range r.Witnesses {
+		if witness.Status == Conflict {
+			conflicting = witness.Name
+		} else if !witness.healthy() {
+			problems = append(problems, fmt.Sprintf("witness %s: %s", witness.Name, witness.Status))
+		}
+	}
 	if r.GovernanceProblem != "" {
 		problems = append(problems, "the list of nodes may be incomplete")
 	}
@@ -89,6 +99,9 @@ func (r *Report) Err() error {
 	case r.HasFork():
 		return fault.Refuse(fault.New("fork", "", "the log has forked: a quorum signed two conflicting checkpoints").
 			WithHint("preserve the evidence files, and send them to the governors"))
+	case conflicting != "":
+		return fault.Refuse(fault.New("witness_conflict", conflicting, "the witness cosigned a checkpoint that is not in the nodes' log").
+			WithHint("preserve the state directory, and tell the governors and the witness's operator"))
 	case blind:
 		return fault.New("monitor_blind", "", "no node served a checkpoint that satisfies the trust policy").
 			WithHint("check the network, the nodes' addresses and the policy")

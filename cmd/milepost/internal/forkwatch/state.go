@@ -125,14 +125,18 @@ func (d *directory) saveState(s *state) error {
 
 // saveEvidence retains the first evidence that involves a node, which limits the disk space that a fork can use.
 func (d *directory) saveEvidence(node string, e *Evidence) error {
-	name := filepath.Join(evidenceDir, "fork-"+url.QueryEscape(node)+".json")
+	return d.saveOnce(filepath.Join(evidenceDir, "fork-"+url.QueryEscape(node)+".json"), e.Bytes())
+}
+
+// saveOnce writes a file in the evidence directory, unless it exists.
+func (d *directory) saveOnce(name string, data []byte) error {
 	if _, err := os.Stat(filepath.Join(d.path, name)); err == nil {
 		return nil
 	}
 	if err := durable.MkdirAll(filepath.Join(d.path, evidenceDir), 0o755); err != nil {
 		return fault.New("file", d.path, "cannot create the evidence directory").Because(files.Bare(err))
 	}
-	return d.write(name, e.Bytes())
+	return d.write(name, data)
 }
 
 // evidence returns the paths of the retained evidence files.

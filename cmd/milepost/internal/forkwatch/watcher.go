@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/parties"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -40,6 +42,9 @@ type Watcher struct {
 	state *state
 	trust *trust
 
+	outside   *parties.Client
+	witnesses map[string]*witnessView // by verifier key and URL
+
 	searchedAt time.Time // when nodes were last asked whether an unreachable node has moved
 	last       atomic.Pointer[outcome]
 }
@@ -61,7 +66,7 @@ func Open(cfg Config) (*Watcher, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Watcher{cfg: cfg, dir: dir, trust: trustOnly(cfg.Policy)}
+	w := &Watcher{cfg: cfg, dir: dir, trust: trustOnly(cfg.Policy), outside: parties.NewClient()}
 	if err := w.load(); err != nil {
 		w.Close()
 		return nil, err
@@ -85,7 +90,10 @@ func (w *Watcher) load() (err error) {
 }
 
 // Close releases the state directory.
-func (w *Watcher) Close() error { return w.dir.lock.Unlock() }
+func (w *Watcher) Close() error {
+	w.outside.Close()
+	return w.dir.lock.Unlock()
+}
 
 // Check runs one round. If it cannot update the state directory, it returns both the report and an error. If ctx ends
 // first, the report is nil.
@@ -93,11 +101,16 @@ func (w *Watcher) Check(ctx context.Context) (*Report, error) {
 	r := &round{Watcher: w}
 	defer r.disconnect()
 	r.survey(ctx)
+	if r.fetchWitnesses(ctx) {
+		r.survey(ctx) // the log may have grown meanwhile
+	}
 	r.compareAll(ctx)
+	witnesses := r.compareWitnesses(ctx)
 	if ctx.Err() != nil {
 		return nil, errors.Join(ctx.Err(), r.storageErr)
 	}
 	report := r.assess()
+	report.Witnesses = witnesses
 	var err error
 	report.Evidence, err = w.dir.evidence()
 	err = errors.Join(r.storageErr, err, w.dir.saveState(w.state))
@@ -137,6 +150,14 @@ func logChanges(logger *slog.Logger, previous, report *Report) {
 			logger.Info("node is consistent", "peer", node.ID, "size", node.Size)
 		default:
 			logger.Warn("node needs attention", "peer", node.ID, "status", node.Status, "detail", node.Detail)
+		}
+	}
+	for _, witness := range report.Witnesses {
+		known := slices.ContainsFunc(previous.Witnesses, func(w WitnessReport) bool {
+			return w.Name == witness.Name && w.Status == witness.Status
+		})
+		if !known && !witness.healthy() {
+			logger.Warn("witness needs attention", "name", witness.Name, "status", witness.Status, "detail", witness.Detail)
 		}
 	}
 	if report.GovernanceProblem != "" && previous.GovernanceProblem == "" {

@@ -2,8 +2,6 @@ package members
 
 import (
 	"cmp"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,10 +10,8 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
-	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/internal/rectype"
-	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node/proposal"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -23,16 +19,13 @@ import (
 	"github.com/milepost-log/milepost/verify/governance"
 )
 
-// maxCertificate is the size limit of a trust anchor in bytes. Its base64 must leave space in a policy line of 4,096
-// bytes for the authority's name and URL.
-const maxCertificate = 2700
-
 // OutsideCommand returns `milepost outside`.
 func OutsideCommand() *cli.Command {
 	draftFlags := func(more ...cli.Flag) []cli.Flag {
 		return command.ClientFlags(append(more, SignersFlag,
 			&cli.StringFlag{Name: "o", Usage: "write the proposal to `FILE` (default: outside.proposal)"})...)
 	}
+	noTrial := &cli.BoolFlag{Name: "no-trial", Usage: "draft the proposal without a trial request, if this machine cannot reach the party"}
 	return &cli.Command{
 		Name: "outside", Usage: "manage the log's outside witnesses and RFC 3161 timestamp authorities",
 		Description: "The trust policy lists the outside parties, so each change is a proposal for the governors to sign\n" +
@@ -41,20 +34,35 @@ func OutsideCommand() *cli.Command {
 			Name: "list", Usage: "list the current witnesses and authorities", Flags: command.ClientFlags(),
 			Action: listOutside,
 		}, {
-			Name: "keys", Usage: "print the origin and the log keys that a witness's operator needs",
-			Flags: command.ClientFlags(), Action: printLogKeys,
+			Name: "keys", Usage: "print the origin and the key that a witness's operator needs",
+			Description: "If the log has no submission key yet, this command creates one on a node's machine.",
+			Flags:       command.ClientFlags(), Action: printKeys,
 		}, {
-			Name: "add-witness", Usage: "draft a proposal to add a C2SP witness", ArgsUsage: "VKEY URL",
-			Description: "VKEY is the witness's verifier key, and URL its submission prefix, without /add-checkpoint.",
-			Flags:       draftFlags(), Action: addWitness,
+			Name: "list-entry", Usage: "print the log's entry for a public witness list", ArgsUsage: "CONTACT",
+			Description: "CONTACT tells the witnesses' operators how to reach you, such as a URL or an email address.",
+			Flags: command.ClientFlags(&cli.DurationFlag{Name: "every", Value: defaultWitnessInterval,
+				Usage: "the `TIME` between requests that you will give to add-witness"}),
+			Action: printListEntry,
+		}, {
+			Name: "set-key", Usage: "draft a proposal to identify the log to its witnesses with this machine's submission key",
+			Flags: draftFlags(noTrial), Action: setSubmissionKey,
+		}, {
+			Name: "add-witness", Usage: "draft a proposal to add a C2SP witness, or change its URL or interval", ArgsUsage: "VKEY URL",
+			Description: "VKEY is the witness's verifier key, and URL its submission prefix, without /add-checkpoint.\n" +
+				"The command first submits the current checkpoint to the witness.",
+			Flags: draftFlags(noTrial,
+				&cli.DurationFlag{Name: "every", Value: defaultWitnessInterval, Usage: "the least `TIME` between requests, from 1s to 1h"},
+				&cli.StringFlag{Name: "monitor-url", Usage: "the witness's monitoring prefix, if it is another `URL`"}),
+			Action: addWitness,
 		}, {
 			Name: "remove-witness", Usage: "draft a proposal to remove a witness", ArgsUsage: "NAME",
 			Flags: draftFlags(), Action: changeByName(withoutWitness),
 		}, {
 			Name: "add-authority", Usage: "draft a proposal to add a timestamp authority, or change its URL or interval",
-			ArgsUsage:   "NAME CERTIFICATE URL",
-			Description: "CERTIFICATE is a PEM or DER file with the certificate of the authority or of a CA above it.",
-			Flags: draftFlags(&cli.DurationFlag{Name: "every", Value: 10 * time.Minute,
+			ArgsUsage: "NAME CERTIFICATE URL",
+			Description: "CERTIFICATE is a PEM or DER file with the certificate of the authority or of a CA above it, or a PEM\n" +
+				"file with the whole chain. The command obtains a token, and lists the highest certificate that verifies it.",
+			Flags: draftFlags(noTrial, &cli.DurationFlag{Name: "every", Value: 10 * time.Minute,
 				Usage: "the `TIME` between timestamps while the log grows, from 1s to 24h"}),
 			Action: addAuthority,
 		}, {
@@ -67,24 +75,25 @@ func OutsideCommand() *cli.Command {
 	}
 }
 
-// currentPolicy downloads the trust policy for a command that has no operands.
-func currentPolicy(c *cli.Context) (*verify.Policy, error) {
-	if _, err := command.Operands(c, 0, 0, "no arguments"); err != nil {
-		return nil, err
-	}
+// currentPolicy downloads the trust policy.
+func currentPolicy(c *cli.Context) (*command.Session, *verify.Policy, error) {
 	s, err := command.Dial(c, false)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	text, err := s.Client.Get(c.Context, "/v1/policy")
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return verify.ParsePolicy(text)
+	policy, err := verify.ParsePolicy(text)
+	return s, policy, err
 }
 
 func listOutside(c *cli.Context) error {
-	policy, err := currentPolicy(c)
+	if _, err := command.Operands(c, 0, 0, "no arguments"); err != nil {
+		return err
+	}
+	_, policy, err := currentPolicy(c)
 	if err != nil {
 		return err
 	}
@@ -98,70 +107,9 @@ func listOutside(c *cli.Context) error {
 	return nil
 }
 
-func printLogKeys(c *cli.Context) error {
-	policy, err := currentPolicy(c)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintln(c.App.Writer, "origin", policy.Origin())
-	var keys []string
-	for _, key := range policy.Logs() {
-		keys = append(keys, key.VKey())
-	}
-	slices.Sort(keys)
-	for _, key := range keys {
-		fmt.Fprintln(c.App.Writer, "key", key)
-	}
-	return nil
-}
-
-func addWitness(c *cli.Context) error {
-	args, err := command.Operands(c, 2, 2, "the witness's verifier key and URL")
-	if err != nil {
-		return err
-	}
-	return draftPolicyChange(c, func(p *verify.Policy) (*verify.Policy, error) {
-		return withWitness(p, args[0], args[1])
-	})
-}
-
-func addAuthority(c *cli.Context) error {
-	args, err := command.Operands(c, 3, 3, "a name, a certificate file and a URL")
-	if err != nil {
-		return err
-	}
-	authority := stamp.Authority{Name: args[0], URL: args[2], Interval: c.Duration("every")}
-	if authority.Anchor, err = readAnchor(args[1]); err != nil {
-		return err
-	}
-	return draftPolicyChange(c, func(p *verify.Policy) (*verify.Policy, error) {
-		return withAuthority(p, authority)
-	})
-}
-
-// readAnchor reads a file that holds exactly one unexpired certificate.
-func readAnchor(path string) (*x509.Certificate, error) {
-	data, err := files.Read(path, 1<<20)
-	if err != nil {
-		return nil, err
-	}
-	if block, rest := pem.Decode(data); block != nil {
-		if next, _ := pem.Decode(rest); next != nil {
-			return nil, fault.New("policy_outside", path, "the file has more than one PEM block").
-				WithHint("give only the certificate that verifiers should trust")
-		}
-		data = block.Bytes
-	}
-	anchor, err := x509.ParseCertificate(data)
-	switch {
-	case err != nil:
-		return nil, fault.New("policy_outside", path, "the file is not an X.509 certificate").Because(err)
-	case len(data) > maxCertificate:
-		return nil, fault.New("policy_outside", path, fmt.Sprintf("the certificate exceeds %d bytes", maxCertificate))
-	case command.Now().After(anchor.NotAfter):
-		return nil, fault.New("policy_outside", path, "the certificate has expired")
-	}
-	return anchor, nil
+// trialError explains why a party must not be proposed.
+func trialError(url string, cause error, hint string) error {
+	return outsideError(url, fmt.Sprintf("the trial request failed: %v [%s]", cause, fault.Code(cause))).WithHint(hint)
 }
 
 // changeByName returns the action of a command whose only operand names an outside party.
@@ -171,13 +119,15 @@ func changeByName(edit func(*verify.Policy, string) (*verify.Policy, error)) cli
 		if err != nil {
 			return err
 		}
-		return draftPolicyChange(c, func(p *verify.Policy) (*verify.Policy, error) { return edit(p, args[0]) })
+		return draftPolicyChange(c, func(_ *command.Session, p *verify.Policy) (*verify.Policy, error) {
+			return edit(p, args[0])
+		})
 	}
 }
 
 // draftPolicyChange writes a proposal that changes only the trust policy. No record type exists for that purpose, so
 // the proposal is a node.changed record that repeats the registration of the first node.
-func draftPolicyChange(c *cli.Context, edit func(*verify.Policy) (*verify.Policy, error)) error {
+func draftPolicyChange(c *cli.Context, edit func(*command.Session, *verify.Policy) (*verify.Policy, error)) error {
 	path := cmp.Or(c.String("o"), "outside.proposal")
 	if err := RequireNewProposal(path); err != nil {
 		return err
@@ -195,7 +145,7 @@ func draftPolicyChange(c *cli.Context, edit func(*verify.Policy) (*verify.Policy
 	if err != nil {
 		return err
 	}
-	if policy, err = edit(policy); err != nil {
+	if policy, err = edit(s, policy); err != nil {
 		return err
 	}
 	body := jcs.Make().With("id", jcs.Text(slices.Min(slices.Collect(maps.Keys(current.Nodes))))).

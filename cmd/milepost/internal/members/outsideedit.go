@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/stamp"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/governance"
 )
@@ -17,7 +18,8 @@ import (
 // These edits never change the quorum, so an outside party cannot delay or prevent an acknowledgement.
 
 // withWitness returns the policy with another witness outside its quorum. The witness is named after its key.
-func withWitness(p *verify.Policy, vkey, url string) (*verify.Policy, error) {
+// It replaces the URL and settings of a listed witness with the same key.
+func withWitness(p *verify.Policy, vkey, url string, settings witnessing.Settings) (*verify.Policy, error) {
 	key, err := certs.ParseVKey(vkey)
 	if err != nil {
 		return nil, outsideError("", "the witness's key is not a C2SP verifier key").Because(err)
@@ -25,14 +27,40 @@ func withWitness(p *verify.Policy, vkey, url string) (*verify.Policy, error) {
 	if p.IsNode(key.Name()) {
 		return nil, outsideError(key.Name(), "the key has the name of a node")
 	}
-	if slices.ContainsFunc(p.Witnesses(), func(w verify.Witness) bool { return w.Name == key.Name() }) {
+	if slices.ContainsFunc(p.Witnesses(), func(w verify.Witness) bool { return w.Name == key.Name() && w.Key.VKey() != vkey }) {
 		return nil, outsideError(key.Name(), "the policy already lists a witness of this name").
-			WithHint("to change its key or URL, remove it first")
+			WithHint("to change its key, remove it first")
 	}
 	if err := requireURL(url); err != nil {
 		return nil, err
 	}
-	return parseEdited(p.Text() + "witness " + key.Name() + " " + vkey + " " + url + "\n")
+	if settings.Name = key.Name(); settings.MonitorURL != "" {
+		if err := requireURL(settings.MonitorURL); err != nil {
+			return nil, err
+		}
+	}
+	lines := "witness " + key.Name() + " " + vkey + " " + url + "\n" + settings.String() + "\n"
+	if strings.Contains(p.Text(), lines) {
+		return nil, outsideError(key.Name(), "the policy already lists this witness with the same settings")
+	}
+	return parseEdited(textWithoutWitness(p, key.Name()) + lines)
+}
+
+// withTrial returns a policy that records a witness's latest trial.
+func withTrial(p *verify.Policy, trial witnessing.Trial) (*verify.Policy, error) {
+	return parseEdited(withoutLines(p.Text(), func(line string) bool {
+		terms, _ := witnessing.Parse(line, p.Origin())
+		_, earlier := terms.Trials[trial.Name]
+		return earlier
+	}) + trial.String() + "\n")
+}
+
+// withSubmissionKey returns a policy under which the nodes identify the log to witnesses with the given key.
+func withSubmissionKey(p *verify.Policy, vkey string) (*verify.Policy, error) {
+	if listed := termsOf(p).Key; listed != nil && listed.VKey() == vkey {
+		return nil, outsideError("", "the policy already lists this submission key")
+	}
+	return parseEdited(withoutLines(p.Text(), witnessing.ListsKey) + witnessing.KeyLine(vkey) + "\n")
 }
 
 // withoutWitness returns the policy without an outside witness.
@@ -40,10 +68,17 @@ func withoutWitness(p *verify.Policy, name string) (*verify.Policy, error) {
 	if !slices.ContainsFunc(governance.OutsideWitnesses(p), func(w verify.Witness) bool { return w.Name == name }) {
 		return nil, notListed(name, "outside witness")
 	}
-	return parseEdited(withoutLines(p.Text(), func(line string) bool {
+	return parseEdited(textWithoutWitness(p, name))
+}
+
+func textWithoutWitness(p *verify.Policy, name string) string {
+	return withoutLines(p.Text(), func(line string) bool {
+		terms, _ := witnessing.Parse(line, p.Origin())
+		_, settings := terms.Witnesses[name]
+		_, trial := terms.Trials[name]
 		fields := strings.Fields(line)
-		return len(fields) > 1 && fields[0] == "witness" && fields[1] == name
-	}))
+		return settings || trial || len(fields) > 1 && fields[0] == "witness" && fields[1] == name
+	})
 }
 
 // withAuthority returns the policy with an active authority. It replaces an authority of the same name only if the
@@ -63,7 +98,7 @@ func withAuthority(p *verify.Policy, a stamp.Authority) (*verify.Policy, error) 
 	case old.String() == a.String():
 		return nil, outsideError(a.Name, "the policy already lists this authority with the same settings")
 	}
-	return parseEdited(textWithoutAuthority(p, a.Name) + a.String() + "\n")
+	return withAuthorityLine(p, a)
 }
 
 // withRetiredAuthority returns a policy in which an authority's timestamps are still trusted, but no more are requested.
@@ -76,7 +111,21 @@ func withRetiredAuthority(p *verify.Policy, name string) (*verify.Policy, error)
 		return nil, outsideError(name, "the authority is already retired")
 	}
 	a.URL = ""
-	return parseEdited(textWithoutAuthority(p, name) + a.String() + "\n")
+	return withAuthorityLine(p, a)
+}
+
+// withAuthorityLine adds or replaces an authority. It lists the retired ones last, because version 0.3.0 reads only the
+// first eight.
+func withAuthorityLine(p *verify.Policy, a stamp.Authority) (*verify.Policy, error) {
+	var others, retired string
+	for line := range strings.Lines(textWithoutAuthority(p, a.Name) + a.String() + "\n") {
+		if listed, _ := stamp.Authorities(line); len(listed) == 1 && listed[0].URL == "" {
+			retired += line
+		} else {
+			others += line
+		}
+	}
+	return parseEdited(others + retired)
 }
 
 // withoutAuthority returns a policy that no longer trusts any timestamp of an authority.

@@ -1,14 +1,17 @@
 package members
 
 import (
+	"bytes"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
+	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/render"
@@ -70,7 +73,7 @@ func refreshProof(c *cli.Context) error {
 	// Remove any bridge proof that an earlier refresh added. Retain the bridges that prove changes of policy.
 	if n := len(f.Bridges); n > 0 {
 		if last, err := verify.ParseTLogProof(f.Bridges[n-1]); err == nil && last.Index == seal.Index {
-			f.Bridges = f.Bridges[:n-1]
+			f.Bridges, bridge = f.Bridges[:n-1], withTimestampsOf(last, bridge)
 		}
 	}
 	f.Bridges = append(f.Bridges, bridge)
@@ -151,4 +154,23 @@ func followPolicy(c *cli.Context) error {
 		return nil
 	}
 	return command.Write(c, path, []byte(next.Text()))
+}
+
+// withTimestampsOf copies the timestamps of a replaced bridge to its successor, as far as there is space. They cannot be
+// obtained again without a new file.
+func withTimestampsOf(replaced *verify.TLogProof, bridge []byte) []byte {
+	proof, err := verify.ParseTLogProof(bridge)
+	_, previous, previousErr := verify.ParseCheckpoint(replaced.Checkpoint)
+	if err != nil || previousErr != nil {
+		return bridge // the verification reports a malformed bridge
+	}
+	for _, sig := range previous.Sigs {
+		if line := []byte(sig.Line()); stamp.IsLine(sig) && !bytes.Contains(proof.Checkpoint, line) {
+			extended := slices.Concat(proof.Checkpoint, line)
+			if _, _, err := verify.ParseCheckpoint(extended); err == nil {
+				proof.Checkpoint = extended
+			}
+		}
+	}
+	return proof.Bytes()
 }

@@ -29,6 +29,10 @@ var LogMessages = []LogMessage{
 		Advice: "records are unaffected; see [outside witnesses and timestamps](guides/operator/witnesses.md#failures)",
 	},
 	{
+		Text:   "cannot read the submission key",
+		Advice: "correct the owner, mode or passphrase of the [key's file](guides/operator/witnesses.md#the-submission-key)",
+	},
+	{
 		Text: "cannot load pending decisions",
 		Advice: "holds.json is damaged, so this node does not [protect signed decisions](guides/operator/governance.md#chained-decisions); " +
 			"run `milepost member apply` again for each pending proposal",

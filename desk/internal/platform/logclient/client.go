@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/certs/keyfile"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
 	"github.com/milepost-log/milepost/verify"
@@ -124,8 +125,18 @@ func (c *Client) DoWithin(ctx context.Context, timeout time.Duration, request Re
 
 // Call is like Client.Do for a request that returns a value.
 func Call[T any](ctx context.Context, c *Client, request func(context.Context, *client.Client) (T, error)) (T, error) {
-	var result T
-	err := c.Do(ctx, func(ctx context.Context, node *client.Client) (err error) {
+	return callWithin(ctx, c, nodeTimeout, request)
+}
+
+// CallForProof is like Call for a request that fetches a proof file, which a node may delay for its outside witnesses.
+func CallForProof[T any](ctx context.Context, c *Client, request func(context.Context, *client.Client) (T, error)) (T, error) {
+	return callWithin(ctx, c, nodeTimeout+witnessing.MaxWait, request)
+}
+
+func callWithin[T any](
+	ctx context.Context, c *Client, timeout time.Duration, request func(context.Context, *client.Client) (T, error),
+) (result T, err error) {
+	err = c.DoWithin(ctx, timeout, func(ctx context.Context, node *client.Client) (err error) {
 		result, err = request(ctx, node)
 		return err
 	})

@@ -197,7 +197,9 @@ func TestInvalidMailSettings(t *testing.T) {
 		"EHLO with a command": {Server: "smtp://mail.example", Hello: "a.example\r\nRSET"},
 		"OAuth without user":  {Server: "smtp://mail.example", OAuth: oauth},
 		"OAuth and password":  {Server: "smtp://desk@mail.example", OAuth: oauth, Password: "secret"},
-		"unencrypted tokens":  {Server: "smtp://desk@mail.example", OAuth: notify.OAuth{TokenURL: "http://id.example", ClientID: "desk", ClientSecret: "s"}},
+		"unencrypted tokens": {Server: "smtp://desk@mail.example", OAuth: notify.OAuth{
+			TokenURL: "http://id.example", ClientID: "desk", ClientSecret: "secret",
+		}},
 	} {
 		c.From = "desk@garage.example"
 		if _, err := c.Parse(); fault.Code(err) != "usage" {

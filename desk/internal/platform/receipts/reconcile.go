@@ -46,7 +46,7 @@ func (s *Service) fetch(ctx context.Context, sequence int64, expected func(histo
 	if expected == nil {
 		target += "?consistency=strict"
 	}
-	return logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) (history, error) {
+	return logclient.CallForProof(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) (history, error) {
 		file, err := node.Get(ctx, target)
 		if fault.Code(err) == "not_found" { // the node runs an older version that lacks this API route
 			return history{}, fault.New("unknown_type", node.Address, "the node does not support "+rectype.AuditAnchor)

@@ -70,7 +70,7 @@ func (s *Service) fetchProof(ctx context.Context, by authz.Principal, vin string
 	if input.Policy, err = s.cfg.Log.Policy(); err != nil {
 		return input, err
 	}
-	input.File, err = logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) ([]byte, error) {
+	input.File, err = logclient.CallForProof(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) ([]byte, error) {
 		return node.Proof(ctx, history.Subject(), related...)
 	})
 	if err != nil {
