@@ -17,7 +17,9 @@ func (a *Area) CustomersToContact(r *ui.Request) (ui.Todos, error) {
 	if !r.Principal.Can(authz.EditCustomers) {
 		return ui.Todos{}, nil
 	}
+	const shown = 5
 	page, err := a.Outlook.Contacts(r.Context(), r.Principal, "")
+	page.Items = page.Items[:min(len(page.Items), shown)]
 	return ui.FirstTodos(page, ui.Link{}, func(c outlook.Contact) ui.Todo {
 		todo := ui.Todo{
 			Text: i18n.Raw(c.Customer.Name), Plate: c.Plate, Detail: i18n.Raw(c.Name), URL: vehicles.Path(c.VIN),

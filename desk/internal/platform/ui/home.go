@@ -30,7 +30,7 @@ type Todos struct {
 type TodoSource func(*Request) (Todos, error)
 
 // MaxTodos is the number of items that a source should return.
-const MaxTodos = 5
+const MaxTodos = 10
 
 // FirstTodos describes the first items of a page, and retains the link to the whole list if there are further items.
 func FirstTodos[T any](page store.Page[T], all Link, describe func(T) Todo) (todos Todos) {
