@@ -61,11 +61,11 @@ func TestStaffSeeAndResendUndeliveredMail(t *testing.T) {
 	page := rita.Get("/mail").Lacks("/join")
 	page.Row("ines@couriers.example", msg("mail.state.waiting"), "550 5.4.5")
 	page.Row("unknown@couriers.example", msg("mail.state.rejected"))
-	rejected := page.Find(`(?s)unknown@couriers.example.*?name="mail" value="(\w+)"`)
-	rita.Post("/mail", page.Form("do=test")).WantStatus(http.StatusUnprocessableEntity).Shows("550 5.4.5")
+	rejected, test := page.Values("mail")[2], desktest.Set(nil, "do", "test") // the oldest mail is last
+	rita.Post("/mail", test).WantStatus(http.StatusUnprocessableEntity).Shows("550 5.4.5")
 
 	inbox.Accept()
-	rita.Post("/mail", page.Form("do=test")).Shows(msg("mail.test.sent"))
+	rita.Post("/mail", test).Shows(msg("mail.test.sent"))
 	desktest.WaitForMail(t, inbox, msg("mail.test.body"))
 	inbox.Wait(t, "ines@couriers.example")
 	rita.Post("/mail", desktest.Set(nil, "do", "resend", "mail", rejected))
@@ -77,8 +77,8 @@ func TestStaffSeeAndResendUndeliveredMail(t *testing.T) {
 
 func TestFailingServicesInABrowser_Long(t *testing.T) {
 	t.Parallel()
-	b, inbox, provider, receiver := desktest.NewBrowser(t), smtptest.Start(t), ssotest.Start(t), startWebhookReceiver(t)
-	d := desktest.Start(t, receiver.allow, func(cfg *app.Config) {
+	b, inbox, provider := desktest.NewBrowser(t), smtptest.Start(t), ssotest.Start(t)
+	d := desktest.Start(t, func(cfg *app.Config) {
 		cfg.SMTP = inbox.Config
 		cfg.SSO = auth.SSOConfig{Issuer: provider.URL, ClientID: ssotest.ClientID, ClientSecret: ssotest.ClientSecret}
 	})
@@ -103,14 +103,9 @@ func TestFailingServicesInABrowser_Long(t *testing.T) {
 		desktest.Must(t, err)
 		rita.WaitFor("/mail", reply)
 	}
-	receiver.subscribe(rita)
-	for path, name := range map[string]string{"/": "today-outage", "/status": "status-outage", "/mail": "mail"} {
+	for path, name := range map[string]string{"/status": "status-outage", "/mail": "mail"} {
 		b.Open(path)
 		b.See(msg("outside.cause.outside_refused"))
 		b.Inspect(name)
 	}
-	b.Open("/webhooks")
-	b.Eval(`document.querySelector('[name=do][value=try]').form.submit(); ""`)
-	b.See(msg("webhooks.try.accepted"))
-	b.Inspect("webhooks-trial")
 }

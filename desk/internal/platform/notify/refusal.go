@@ -27,8 +27,8 @@ type step string
 
 const (
 	stepSignIn    step = "connect and sign in"
-	stepSender    step = "name the sender"
-	stepRecipient step = "name the recipient"
+	stepSender    step = "send from the desk's address"
+	stepRecipient step = "send to the recipient"
 	stepMessage   step = "send the message"
 )
 
