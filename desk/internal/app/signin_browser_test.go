@@ -13,6 +13,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 )
 
+// accountMenu selects the control that reveals the button for signing out.
+const accountMenu = `details:has([action="/signout"]) > summary`
+
 func TestFirstAdministratorInBrowser_Long(t *testing.T) {
 	t.Parallel()
 	b, d := desktest.NewBrowser(t), desktest.Start(t)
@@ -30,6 +33,7 @@ func TestFirstAdministratorInBrowser_Long(t *testing.T) {
 	b.Click("#new-passkey button")
 	b.See(msg("setup.key"))
 
+	b.Click(accountMenu)
 	b.Click(b.Button(msg("layout.sign_out")))
 	b.See(msg("passkey.use"))
 	b.Inspect("signin")
@@ -77,6 +81,7 @@ func TestAddAndRemovePasskeyByKeyboard_Long(t *testing.T) {
 	b.TabTo("#passkeys button", "\r")
 	b.See(msg("passkey.none"))
 	bo.Get("/account").Lacks(msg("layout.sign_out"))
+	b.TabTo(accountMenu, "\r")
 	b.TabTo(b.Button(msg("layout.sign_out")), "\r")
 	b.TabTo("#passkey button", "\r")
 	b.See(msg("auth.passkey.unknown"))
@@ -134,6 +139,7 @@ func TestSingleSignOnInBrowser_Long(t *testing.T) {
 	b.Open(createInvitation(d.Hire("Ada", authz.Administrator), "Bo", authz.Reader))
 	b.Click("#sso")
 	b.Click("#approve")
+	b.Click(accountMenu)
 	b.Click(b.Button(msg("layout.sign_out")))
 	b.See(msg("signin.trouble"))
 
