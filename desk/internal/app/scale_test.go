@@ -149,6 +149,7 @@ func scaleRequests() []scaleRequest {
 		fixed("search-no-match", "/search?q=nobody", i18n.M("search.no_match").String()),
 		fixed("vehicles", "/cars", fullPage),
 		fixed("customers", "/customers", fullPage),
+		fixed("customers-by-name", "/customers?sort_after=customer", fullPage),
 		fixed("cases", "/cases", fullPage),
 		fixed("suggestions", "/search/suggestions?q=mar", "/customers/"),
 		fixed("today", "/", "/orders?stage="),

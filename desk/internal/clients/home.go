@@ -37,6 +37,7 @@ type homeView struct {
 	// The remaining fields are empty for a private owner.
 	Tiles     []tile
 	Dashboard trade.Dashboard
+	Todos     ui.TodoList
 }
 
 func (p homePages) home(r *ui.Request) (err error) {
@@ -59,6 +60,9 @@ func (p homePages) home(r *ui.Request) (err error) {
 		return err
 	}
 	if view.Dashboard, err = p.Dashboard(r); err != nil {
+		return err
+	}
+	if view.Todos, err = r.CollectTodos(p.PartsOrderTodos); err != nil {
 		return err
 	}
 	return r.Render(http.StatusOK, r.Page("portal-home", "home", i18n.M("menu.home")), view)

@@ -65,14 +65,20 @@ func editForm(r *ui.Request, action string, spec form.Spec, errs form.Errors) fo
 
 func (p customerPages) list(r *ui.Request) error { return p.renderList(r, nil) }
 
-func (p customerPages) renderList(r *ui.Request, errs form.Errors) error {
+func (p customerPages) renderList(r *ui.Request, errs form.Errors) (err error) {
 	query := strings.TrimSpace(r.FormValue("q"))
-	found, err := p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+	table := ui.NewTable(ui.Pager{}, i18n.M("column.customer"), i18n.M("customer.phone"), i18n.M("customer.email"))
+	var found store.Page[customers.Customer]
+	if query == "" {
+		table.Columns[0] = r.SortableColumns("after", "customer")[0]
+		found, err = p.Customers.Sorted(r.Context(), r.Principal, r.Sort("after"), r.FormValue("after"))
+	} else {
+		found, err = p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("after"))
+	}
 	if err != nil {
 		return err
 	}
-	table := ui.NewTable(r.Pager("after", found.Next),
-		i18n.M("column.customer"), i18n.M("customer.phone"), i18n.M("customer.email"))
+	table.Pager = r.Pager("after", found.Next)
 	for _, c := range found.Items {
 		table.Rows = append(table.Rows,
 			[]ui.Cell{{Text: i18n.Raw(c.Name), URL: customerPath(c.ID)}, ui.TextCell(c.Phone), ui.TextCell(c.Email)})

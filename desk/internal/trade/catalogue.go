@@ -19,7 +19,7 @@ import (
 func (p shopPages) search(r *ui.Request, v *view) error {
 	v.Title = label("catalogue")
 	v.Filter = filter(r,
-		optional("q", form.Search), optional("vin", form.Text), optional("model", form.Text), optional("year", form.Text),
+		optional("q", form.Text), optional("vin", form.Text), optional("model", form.Text), optional("year", form.Text),
 		choiceOrAny("available", []form.Option{{Value: "1", Label: label("in_stock")}}))
 	in := input{form.Submission{Values: r.URL.Query()}}
 	model, err := p.Orders.ModelOf(r.Context(), r.Principal, in.text("vin"), in.text("model"), in.text("year"))
@@ -36,13 +36,14 @@ func (p shopPages) search(r *ui.Request, v *view) error {
 	if err != nil {
 		return err
 	}
-	results := section{Table: newTable("part", "price", "available")}
+	results := section{Table: newTable("part", "models", "available", "price")}
 	if model.Name != "" {
 		vehicle := parts.Fitment{Model: strings.TrimSpace(model.Make + " " + model.Name), From: model.Year, To: model.Year}
 		results.Title = i18n.M("parts.for_model", "model", describeFitment(vehicle))
 	}
 	for _, offer := range found.Items {
-		addRow(&results.Table, offerCell(offer, in.text("vin")), ui.MoneyCell(offer.Net), availability(offer))
+		addRow(&results.Table, offerCell(offer, in.text("vin")), fitsCell(offer.Part), availability(offer),
+			ui.MoneyCell(offer.Net))
 	}
 	results.Table.Pager = r.Pager("after", found.Next)
 	results.Table.Empty = r.Printer.Text(label("catalogue.none"))
@@ -75,6 +76,22 @@ func availability(offer parts.Offer) ui.Cell {
 
 func successorLink(number string) ui.Cell {
 	return link(i18n.M("parts.superseded", "number", number), partCell(number, "").URL)
+}
+
+// fitsCell names the first models that a part fits.
+func fitsCell(part parts.Part) ui.Cell {
+	const shown = 3
+	if len(part.Fits) == 0 {
+		return ui.Cell{Text: label("universal")}
+	}
+	var models []string
+	for _, f := range part.Fits[:min(len(part.Fits), shown)] {
+		models = append(models, describeFitment(f))
+	}
+	if len(part.Fits) > shown {
+		models = append(models, "…")
+	}
+	return ui.Cell{Text: i18n.Value(models)}
 }
 
 func describeFitment(f parts.Fitment) string {
@@ -126,7 +143,9 @@ func (p shopPages) part(r *ui.Request, v *view) error {
 	for _, level := range part.Stock {
 		addRow(&levels, ui.TextCell(level.Name), ui.NumberCell(level.Available()), ui.Cell{Text: workingDays(level.Days)})
 	}
-	v.add(section{Title: label("stock"), Table: levels})
+	if len(levels.Rows) > 0 {
+		v.add(section{Title: label("stock"), Table: levels})
+	}
 
 	prices := newTable("date", "list_price", "version")
 	for _, price := range part.Prices {

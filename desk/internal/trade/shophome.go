@@ -12,12 +12,12 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 )
 
-// orderTodos lists the parts orders that the user can approve or ship.
-func (p shopPages) orderTodos(r *ui.Request) (ui.Todos, error) {
+// PartsOrderTodos lists the parts orders that the user can approve or ship.
+func (a *Area) PartsOrderTodos(r *ui.Request) (ui.Todos, error) {
 	if !r.Principal.Can(parts.ViewParts) {
 		return ui.Todos{}, nil
 	}
-	page, err := p.Orders.Awaiting(r.Context(), r.Principal)
+	page, err := a.Orders.Awaiting(r.Context(), r.Principal)
 	return ui.FirstTodos(page, ui.Link{Label: label("purchases"), URL: "/parts/orders"}, func(o *orders.Order) ui.Todo {
 		todo := ui.Todo{
 			Text: i18n.M("parts.todo.ship", "number", o.Number()), URL: orders.Path(o.ID),

@@ -71,18 +71,24 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, id int64) (Custom
 
 // Search finds customers by name, phone number or email address. An empty query lists all of them, newest first.
 func (s *Service) Search(ctx context.Context, by authz.Principal, query, after string) (store.Page[Customer], error) {
+	if query == "" {
+		return s.Sorted(ctx, by, store.Sort{}, after)
+	}
 	if err := requireAll(by, authz.ViewCustomers); err != nil {
 		return store.Page[Customer]{}, err
 	}
-	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[Customer], error) {
-		if query != "" {
-			return findCurrent(tx, query, after)
-		}
-		return store.List(tx, scan, store.Query{
-			Select: columns, From: "customers", Where: "merged_into IS NULL",
-			Key: []string{"id"}, Descending: true, After: after,
-		})
-	})
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[Customer], error) { return findCurrent(tx, query, after) })
+}
+
+// Sorted returns a page of all customers, by default newest first. It can sort by the column "customer".
+func (s *Service) Sorted(ctx context.Context, by authz.Principal, sort store.Sort, after string) (store.Page[Customer], error) {
+	if err := requireAll(by, authz.ViewCustomers); err != nil {
+		return store.Page[Customer]{}, err
+	}
+	query := store.Query{
+		Select: columns, From: "customers", Where: "merged_into IS NULL", Key: []string{"id"}, Descending: true, After: after,
+	}.Sorted(sort, map[string]string{"customer": "name COLLATE NOCASE"})
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (store.Page[Customer], error) { return store.List(tx, scan, query) })
 }
 
 // findCurrent is like find, but replaces merged records with the retained ones.
