@@ -19,7 +19,7 @@ CHECK = GOGC=400 GOFLAGS="$(GOFLAGS) '-gcflags=$(MODULE)/...=-dwarf=false -l'"
 TEST  = $(CHECK) TMPDIR="$(or $(TMPDIR),$(IN_MEMORY),/tmp)" $(GO) test -vet=off
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo test test-long race lint vulnerabilities fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement screenshots release reproducible debian man wasm clean
+.PHONY: help build demo test test-long race lint vulnerabilities fuzz simulation verifiers upgrade sizing torture hostile fleet bench bench-cluster bench-proofs bench-import bench-growth judgement pages screenshots release reproducible debian man wasm clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -134,6 +134,9 @@ bench-growth: ## compare the cost of a record at 1 and 10 million records (takes
 
 judgement: ## print the verdicts on real readings with fraud and typing errors injected
 	@$(GO) run ./verify/judge/trial
+
+pages: ## open every page of the desk and portal as every demo role (needs Chromium and axe-core)
+	@$(GO) test ./desk/internal/demo -run '^TestDemo_Long$$/every_page_works' -count 1 -v -timeout 60m -args -exhaustive
 
 screenshots: bin/checker.html ## regenerate the pictures of the README and the manual (needs Chromium)
 	@$(GO) test ./desk/internal/demo -run '^TestDemo_Long$$/tutorial' -count 1 \

@@ -75,7 +75,7 @@ func TestRecordSummaries(t *testing.T) {
 		"hold.placed/1":       {"documents must be kept, reason: litigation; records: 1"},
 		"hold.released/1":     {"documents need no longer be kept, reason: litigation; records: 1"},
 		"inspection.result/1": {
-			"repeated inspection passed, defects: 1",
+			"repeated inspection passed, 1 defect",
 			"inspection failed",
 		},
 		"insurance.event/1": {"insurer reports: damage, moderate"},

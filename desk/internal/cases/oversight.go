@@ -31,14 +31,14 @@ var memberColumns = []string{
 // holds the member's name.
 func memberFigures(row fleet.MemberRow) (values []int, cells []ui.Cell) {
 	for _, count := range []int{row.Vehicles, row.Readings} {
-		values, cells = append(values, count), append(cells, ui.Cell{Text: i18n.Value(count)})
+		values, cells = append(values, count), append(cells, ui.Cell{Text: i18n.Value(count), Numeric: true})
 	}
 	for _, rate := range []fleet.MemberRate{row.Late, row.Contradicted, row.Corrected, row.SelfCorrected} {
 		text := i18n.M("oversight.rate", "count", rate.Count, "percent", i18n.Hundredths(rate.Percent100))
-		values, cells = append(values, rate.Percent100), append(cells, ui.Cell{Text: text})
+		values, cells = append(values, rate.Percent100), append(cells, ui.Cell{Text: text, Numeric: true})
 	}
 	unattended := row.UnattendedGrants + row.UnattendedLinks + row.UnattendedSales
-	return append(values, unattended), append(cells, ui.Cell{Text: i18n.Value(unattended)})
+	return append(values, unattended), append(cells, ui.Cell{Text: i18n.Value(unattended), Numeric: true})
 }
 
 func (p oversightPages) show(r *ui.Request) error {

@@ -30,7 +30,7 @@ var needSecret = []string{}
 
 // foundPage is a page that a role can reach by following links.
 type foundPage struct {
-	path   string
+	path, kind string
 	shapes []string
 }
 
@@ -48,7 +48,7 @@ func kindOf(link *url.URL) string {
 }
 
 // shapesOf describes each kind of element on a page by its own and its parent's name and class.
-func shapesOf(kind string, document *html.Node) (shapes []string) {
+func shapesOf(document *html.Node) (shapes []string) {
 	describe := func(node *html.Node) string {
 		for _, attribute := range node.Attr {
 			if attribute.Key == "class" {
@@ -62,7 +62,7 @@ func shapesOf(kind string, document *html.Node) (shapes []string) {
 			shapes = append(shapes, describe(node.Parent)+" > "+describe(node))
 		}
 	}
-	return append(shapes, kind)
+	return shapes
 }
 
 // walk follows the links from some paths on the visitor's current site, and returns one page of each kind, and any
@@ -100,72 +100,79 @@ func (v *visitor) walk(paths []string, requested func(*http.Request)) (pages []f
 		}
 		document, err := html.Parse(strings.NewReader(string(body)))
 		desktest.Must(v.t, err)
-		found := foundPage{response.Request.URL.RequestURI(), shapesOf(kindOf(response.Request.URL), document)}
-		if addShapes(shapes, found) {
+		found := foundPage{response.Request.URL.RequestURI(), kindOf(response.Request.URL), shapesOf(document)}
+		if add(shapes, append(found.shapes, found.kind)...) {
 			pages = append(pages, found)
 		}
 	}
 	return pages
 }
 
-// addShapes reports whether a page has anything that the earlier pages lack.
-func addShapes(known map[string]bool, page foundPage) bool {
-	before := len(known)
-	for _, shape := range page.shapes {
-		known[shape] = true
+// add adds values to a set, and reports whether any of them is new.
+func add(set map[string]bool, values ...string) bool {
+	before := len(set)
+	for _, value := range values {
+		set[value] = true
 	}
-	return len(known) > before
+	return len(set) > before
 }
 
-var everyRole = flag.Bool("every-role", false, "also open the pages that look like one that another role has opened")
+var exhaustive = flag.Bool("exhaustive", false, "open every page as every role, in English as well as German")
 
-// testEveryPage requests every kind of page that each role can reach. It opens each in a browser, on both screens and
-// in German, which has the longest words. A page with anything that no role has met yet is also audited in English, in
-// both themes. Without the flag -every-role, only such pages and each role's first page are opened.
+// testEveryPage requests every kind of page that each role can reach, in English. It then opens the pages in a browser,
+// on both screens and in German, which has the longest words. To save time, it opens a kind of page again for another
+// role only if the page has new elements, and runs axe-core only on pages with new elements.
+//
+// With the flag -exhaustive, it opens every role's pages in both languages, and runs axe-core on every kind of page.
 func testEveryPage(t *testing.T, w *world, v *visitor) {
-	english, german := desktest.NewBrowser(t), desktest.NewBrowser(t)
-	german.SetLanguage("de")
+	browsers := map[i18n.Language]*desktest.Browser{"de": desktest.NewBrowser(t)}
+	if *exhaustive {
+		browsers[i18n.English] = desktest.NewBrowser(t)
+	}
+	for language, b := range browsers {
+		b.SetLanguage(language)
+	}
 	routes := newRouteCoverage(w)
-	known, opened, audited, heaviest := map[string]bool{}, 0, 0, 0
+	kinds, shapes, opened, audited, heaviest := map[string]bool{}, map[string]bool{}, 0, 0, 0
 	visit := func(name string, starts []string) {
-		for i, page := range v.walk(starts, routes.add) {
-			isNew := addShapes(known, page)
-			if !isNew && i > 0 && !*everyRole {
+		for _, page := range v.walk(starts, routes.add) {
+			newKind, newShapes := add(kinds, page.kind), add(shapes, page.shapes...)
+			if !newKind && !newShapes && !*exhaustive {
 				continue
 			}
-			german.Open(v.site + page.path)
-			for _, screen := range []desktest.Screen{desktest.PhoneScreen, desktest.LaptopScreen} {
-				german.Resize(screen)
-				german.CheckLayout(name + " in German on " + page.path)
-			}
-			weight := german.Weight()
-			if weight >= desktest.MaxPageWeight {
-				t.Errorf("%s weighs %d bytes for %s", page.path, weight, name)
-			}
-			if opened, heaviest = opened+1, max(heaviest, weight); isNew {
-				audited++
-				english.Open(v.site + page.path)
-				english.InspectBothThemes(name + regexp.MustCompile(`\W+`).ReplaceAllString(page.path, "-"))
+			for language, b := range browsers {
+				label := name + "-" + string(language) + regexp.MustCompile(`\W+`).ReplaceAllString(page.path, "-")
+				b.Open(v.site + page.path)
+				if got := b.Eval("document.documentElement.lang"); got != string(language) {
+					t.Fatalf("%s has the language %s", label, got)
+				}
+				if language == "de" && (newShapes || newKind && *exhaustive) {
+					b.InspectBothThemes(label)
+					audited++
+				} else {
+					b.CheckLayout(label)
+				}
+				weight := b.Weight()
+				if weight >= desktest.MaxPageWeight {
+					t.Errorf("%s weighs %d bytes", label, weight)
+				}
+				opened, heaviest = opened+1, max(heaviest, weight)
 			}
 		}
 		t.Logf("after %s: %d pages opened and %d audited; the heaviest has %d bytes", name, opened, audited, heaviest)
 	}
 
-	for _, site := range []string{v.chooser, w.desks[garage].URL.String(), w.desks[garage].PortalURL.String()} {
-		v.site = site
-		if site == v.chooser {
-			english.Open(site)
-			english.InspectBothThemes("demo")
-		} else {
-			visit("visitor", []string{"/signin"})
-		}
+	browsers["de"].Open(v.chooser)
+	browsers["de"].InspectBothThemes("demo")
+	for _, site := range []*url.URL{w.desks[garage].URL, w.desks[garage].PortalURL} {
+		v.site = site.String()
+		visit("visitor", []string{"/signin"})
 	}
 	for _, r := range slices.Concat(roles, functionRoles()) {
 		v.as(r.ID)
-		english.Open(v.chooser + "/as/" + r.ID)
-		german.Open(v.chooser + "/as/" + r.ID)
-		if language := german.Eval("document.documentElement.lang"); language != "de" {
-			t.Fatalf("%s has the language %s", r.ID, language)
+		for _, b := range browsers {
+			b.Open(v.chooser + "/as/" + r.ID)
+			b.CheckLayout(r.ID)
 		}
 		visit(r.ID, append([]string{r.home, "/"}, unlinked[r.ID]...))
 	}
@@ -183,7 +190,7 @@ type routeCoverage struct {
 
 func newRouteCoverage(w *world) routeCoverage {
 	c := routeCoverage{map[string]*http.ServeMux{}, map[string]string{}, map[string]bool{}}
-	add := func(name string, address *url.URL, routes []ui.Route) {
+	addSite := func(name string, address *url.URL, routes []ui.Route) {
 		c.sites[address.Host], c.names[address.Host] = http.NewServeMux(), name
 		for _, route := range routes {
 			if path, ok := strings.CutPrefix(route.Pattern, "GET "); ok && !strings.HasPrefix(path, "/api/") {
@@ -193,8 +200,8 @@ func newRouteCoverage(w *world) routeCoverage {
 		}
 	}
 	for _, desk := range w.desks {
-		if add("desk", desk.URL, desk.Routes()); desk.PortalURL != nil {
-			add("portal", desk.PortalURL, desk.PortalRoutes())
+		if addSite("desk", desk.URL, desk.Routes()); desk.PortalURL != nil {
+			addSite("portal", desk.PortalURL, desk.PortalRoutes())
 		}
 	}
 	return c

@@ -62,30 +62,43 @@ func (b *Browser) Screenshot() []byte {
 	return png
 }
 
-// Inspect checks the page on both screens with CheckLayout, and with axe-core. To save time, each call runs axe-core on
-// only one of the four combinations of screen and theme, in rotation.
+// onBothScreens calls check on each screen. It begins with the window's present size, because resizing is slow.
+func (b *Browser) onBothScreens(check func(Screen)) {
+	b.t.Helper()
+	screens := []Screen{PhoneScreen, LaptopScreen}
+	if b.Eval("innerWidth") == fmt.Sprint(LaptopScreen.Width) {
+		slices.Reverse(screens)
+	}
+	for _, screen := range screens {
+		b.Resize(screen)
+		check(screen)
+	}
+}
+
+// Inspect checks the page with CheckLayout and with axe-core, and leaves the window at a laptop's size. To save time,
+// each call runs axe-core on only one of the four combinations of screen and theme, in rotation.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	b.inspections++
-	b.inspect(name, func(combination int) bool { return combination == b.inspections%4 })
+	b.inspect(name, func(screen, theme int) bool { return 2*screen+theme == b.inspections%4 })
+	b.Resize(LaptopScreen)
 }
 
 // InspectBothThemes is like Inspect, but runs axe-core on one screen in each theme.
 func (b *Browser) InspectBothThemes(name string) {
 	b.t.Helper()
 	b.inspections++
-	b.inspect(name, func(combination int) bool { return (combination/2+combination+b.inspections)%2 == 0 })
+	b.inspect(name, func(screen, theme int) bool { return (screen+theme+b.inspections)%2 == 0 })
 }
 
 // inspect checks all combinations and saves a screenshot of each if MILEPOST_TEST_SCREENS names a directory.
-func (b *Browser) inspect(name string, audited func(combination int) bool) {
+func (b *Browser) inspect(name string, audited func(screen, theme int) bool) {
 	b.t.Helper()
 	dir := os.Getenv("MILEPOST_TEST_SCREENS")
-	for i, screen := range []Screen{PhoneScreen, LaptopScreen} {
-		b.Resize(screen)
-		b.CheckLayout(name)
-		for j, scheme := range []string{"light", "dark"} {
-			if dir == "" && !audited(2*i+j) {
+	b.onBothScreens(func(screen Screen) {
+		b.checkScreen(name, screen)
+		for theme, scheme := range []string{"light", "dark"} {
+			if dir == "" && !audited(slices.Index([]Screen{PhoneScreen, LaptopScreen}, screen), theme) {
 				continue
 			}
 			b.SetTheme(scheme)
@@ -97,7 +110,7 @@ func (b *Browser) inspect(name string, audited func(combination int) bool) {
 				Must(b.t, os.WriteFile(filepath.Join(dir, label+".png"), png, 0o644))
 			}
 		}
-	}
+	})
 }
 
 const findProblems = `{
@@ -112,12 +125,17 @@ const findProblems = `{
 	].join("; ");
 }`
 
-// CheckLayout fails if anything scrolls sideways, a message is missing, a script has failed, or the page has violated
-// its Content Security Policy.
+// CheckLayout fails if anything scrolls sideways on either screen, a message is missing, a script has failed, or the page
+// has violated its Content Security Policy.
 func (b *Browser) CheckLayout(name string) {
 	b.t.Helper()
+	b.onBothScreens(func(screen Screen) { b.checkScreen(name, screen) })
+}
+
+func (b *Browser) checkScreen(name string, screen Screen) {
+	b.t.Helper()
 	if problems := b.Eval(findProblems); problems != "" {
-		b.t.Errorf("%s at %s px: %s", name, b.Eval("innerWidth"), problems)
+		b.t.Errorf("%s at %d px: %s", name, screen.Width, problems)
 	}
 }
 

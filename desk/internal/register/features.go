@@ -43,7 +43,7 @@ func Customers(a *Area) platform.Feature {
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
 				Position: 24, Section: "customers", Icon: "person",
-				Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers, Kinds: []string{"DLR", "PTI", "INS", "FIN", "FLT"},
+				Label: i18n.M("menu.customers"), URL: "/customers", Permission: authz.ViewCustomers, Kinds: []string{"DLR", "MFR", "PTI", "INS", "FIN", "FLT"},
 			}},
 			Tabs: []ui.MenuItem{{
 				Position: 10, Section: "customers", Label: i18n.M("menu.customers"), URL: "/customers",
@@ -141,6 +141,7 @@ func Records(a *Area) platform.Feature {
 				Label: i18n.M("menu.record"), URL: "/record", Permission: recording.RecordReadings,
 			}},
 			Routes: append(recordPages{a}.routes(), ui.Handle("GET /follow-ups", recording.RecordReadings, a.showFollowUps)),
+			Todos:  []ui.TodoSource{a.followUpTodos},
 			Boards: []ui.BoardSource{a.followUpBoard},
 		},
 		Data: privacy.Data{

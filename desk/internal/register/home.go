@@ -22,7 +22,6 @@ func (a *Area) followUpBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 		return nil, nil
 	}
 	page, err := a.Records.FollowUps(r.Context(), r.Principal, store.Sort{}, "")
-	today := a.Now().In(r.Printer.Zone).Format(time.DateOnly)
 	var forms []string // of the columns
 	for _, f := range page.Items {
 		if !slices.Contains(forms, f.Form.Name) {
@@ -35,17 +34,43 @@ func (a *Area) followUpBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 		if f.Vehicle != "" {
 			card.Subtitle = i18n.Raw(cmp.Or(f.Customer, f.VIN))
 		}
-		if f.Due != "" {
-			if card.Status = (ui.Cell{Tone: "none", Text: i18n.M("board.due", "day", i18n.Day(f.Due))}); f.Due < today {
-				card.Status = ui.Cell{Tone: "bad", Text: i18n.M("follow_up.overdue", "day", i18n.Day(f.Due))}
-			}
-		}
+		card.Status = a.followUpDue(r, f)
 		column := &board[slices.Index(forms, f.Form.Name)]
 		if column.Add(card, followUpsPath); page.Next != "" {
 			column.MoreURL = followUpsPath
 		}
 	}
 	return board, err
+}
+
+func (a *Area) followUpDue(r *ui.Request, f recording.FollowUp) ui.Cell {
+	switch {
+	case f.Due == "":
+		return ui.Cell{}
+	case f.Due < a.Now().In(r.Printer.Zone).Format(time.DateOnly):
+		return ui.Cell{Tone: "bad", Text: i18n.M("follow_up.overdue", "day", i18n.Day(f.Due))}
+	}
+	return ui.Cell{Tone: "none", Text: i18n.M("board.due", "day", i18n.Day(f.Due))}
+}
+
+// followUpTodos lists the expected records that are due within a week.
+func (a *Area) followUpTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(recording.RecordReadings) {
+		return ui.Todos{}, nil
+	}
+	page, err := a.Records.FollowUps(r.Context(), r.Principal, store.Sort{}, "")
+	horizon := a.Now().In(r.Printer.Zone).AddDate(0, 0, 7).Format(time.DateOnly)
+	if i := slices.IndexFunc(page.Items, func(f recording.FollowUp) bool { return f.Due == "" || f.Due > horizon }); i >= 0 {
+		page.Items, page.Next = page.Items[:i], ""
+	}
+	all := ui.Link{Label: i18n.M("follow_up.heading"), URL: followUpsPath}
+	return ui.FirstTodos(page, all, func(f recording.FollowUp) ui.Todo {
+		due := a.followUpDue(r, f)
+		return ui.Todo{
+			Tone: due.Tone, Text: f.Form.Title(), Plate: f.Plate, URL: f.Form.Path(f.VIN),
+			Detail: i18n.Join(i18n.Raw(f.Vehicle), i18n.Raw(f.VIN), due.Text),
+		}
+	}), err
 }
 
 // recallBoard shows a manufacturer the progress of its open recalls.
