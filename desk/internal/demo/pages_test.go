@@ -14,6 +14,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
@@ -31,7 +32,7 @@ var needSecret = []string{}
 // foundPage is a page that a role can reach by following links.
 type foundPage struct {
 	path, kind string
-	shapes []string
+	shapes     []string
 }
 
 var identifier = regexp.MustCompile(`/[^/]*\d[^/]*|(/flows)/.+`)
