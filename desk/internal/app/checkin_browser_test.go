@@ -37,6 +37,7 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	b.Fill("#vin", vin)
 	b.See(msg("visit.last", "mileage", "84,210 km"))
 	b.See("AB-123-CD")
+	b.Click("[name=separate]")
 	b.Fill("#km", "48310")
 	b.See(msg("visit.warning.use", "mileage", "84,310 km"))
 	b.Inspect("visit-warning")

@@ -2,6 +2,7 @@ package app
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/branding"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -12,13 +13,11 @@ import (
 type checklist []ui.SetupStep
 
 // Done counts the completed steps.
-func (c checklist) Done() (count int) {
-	for _, step := range c {
-		if step.Done {
-			count++
-		}
-	}
-	return count
+func (c checklist) Done() int { return len(c) - len(c.Remaining()) }
+
+// Remaining returns the steps that are still to do.
+func (c checklist) Remaining() checklist {
+	return slices.DeleteFunc(slices.Clone(c), func(step ui.SetupStep) bool { return step.Done })
 }
 
 func (p todayPages) checklist(r *ui.Request) (all checklist, err error) {

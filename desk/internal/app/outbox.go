@@ -154,6 +154,9 @@ func checkInTodo(user authz.Principal, v *visits.Visit) ui.Todo {
 		URL:    workshop.EditURL(v), Action: i18n.M("signin.continue"),
 		DiscardURL: v.Path() + "/discard", Revision: v.Revision,
 	}
+	if v.DraftBooking() {
+		todo.Text = i18n.M("outbox.booking_draft", "vehicle", subject("", v.Title()))
+	}
 	if v.Account != user.Account {
 		todo.Detail = i18n.M("outbox.closed_account")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path"
 	"strings"
 	"testing"
 
@@ -54,8 +55,18 @@ func TestSearchReachesEveryKindOfObject(t *testing.T) {
 	if got := d.PortalUser(company, authz.ClientFinancier).Get(searchPath(invoice.Number)).Path; got != invoice.Path() {
 		t.Errorf("a client's search for its invoice leads to %s", got)
 	}
+	fleet := d.PortalUser(d.AddClient("Vans", desktest.VIN(4)), authz.ClientAdministrator)
+	repair := path.Base(ada.CheckIn(desktest.VIN(4), "7000", "order", "OR-4004").Path)
+	d.Drain()
+	d.Sync()
+	takeStep(fleet, "/fleet/settings", "label", "vin", desktest.VIN(4), "label", "Van 3")
+	for query, want := range map[string]string{"van3": "/cars/" + desktest.VIN(4), "or 4004": "/repairs/" + repair} {
+		if got := fleet.Get(searchPath(query)).Path; got != want {
+			t.Errorf("a fleet's search for %q leads to %s, want %s", query, got, want)
+		}
+	}
 	rival := d.PortalUser(d.AddClient("Taxis"), authz.ClientAdministrator)
-	for _, query := range []string{invoice.Number, vin, "AB-123-CD", "Odile", "OR-7731", "P-1", "R-1", ids["case"][:8]} {
+	for _, query := range []string{invoice.Number, vin, "AB-123-CD", "Odile", "OR-7731", "OR-4004", "Van 3", "P-1", "R-1", ids["case"][:8]} {
 		rival.Get(searchPath(query)).Shows(msg("search.no_match"))
 	}
 }
@@ -65,14 +76,29 @@ func TestCheckInAcceptsAPlateAndOffersTheBooking(t *testing.T) {
 	d, vin := desktest.Start(t), desktest.VIN(1)
 	ada := d.Hire("Ada", authz.Reception)
 	booking := ada.SaveVisit(ada.NewVisit(vin, "", "do", "book", "expected", "2099-03-02", "plate", "AB-123-CD")).Path
-	offered := ada.Get("/visit?vin=ab123cd").Link(msg("visit.existing.use_booking")).Attr("href")
-	if got := ada.SaveVisit(ada.Get(offered).Form("editor", "km", "84210", "do", "save")).Path; got != booking {
+	wantFields(t, ada.Get("/visit?vin=ab123cd"), "id", path.Base(booking))
+
+	// The page's buttons ask before they open a second order, and the typed mileage moves to the booking.
+	typed := ada.NewVisit("AB 123 CD", "84210", "do", "save")
+	asked := ada.Post("/visit?ask=1", typed).WantStatus(http.StatusConflict)
+	existing := asked.Button(msg("visit.existing.use_booking")).Attr("value")
+	continued := ada.Post("/visit/instead", asked.Form("editor", "existing", existing))
+	if got := ada.SaveVisit(continued.Form("editor", "do", "save")).Shows("84,210 km").Path; got != booking {
 		t.Errorf("the booking %s was checked in as %s", booking, got)
 	}
-	ada.Post("/visit/check", ada.NewVisit("AB 123 CD", "")).Link(msg("visit.existing.open_order")).URL("^" + booking + "$")
+	wantRows(t, d, 1, "visits")
+	again := ada.Post("/visit?ask=1", ada.NewVisit(vin, "84210", "do", "save")).Shows(msg("visit.existing.order"))
+	ada.Post("/visit?ask=1", again.Form("editor", "do", "save", "separate", "1")).Shows(msg("repair.checked_in"))
+	wantRows(t, d, 2, "visits WHERE state = 'open'")
+
+	// A draft remains a booking or a check-in.
+	for start, heading := range map[string]string{"/visit?book=1": "visit.book", "/visit": "visit.title"} {
+		draft := ada.Post("/visit/check", ada.Get(start).Form("editor", "vin", desktest.VIN(5))).Form("editor")
+		ada.Get("/visit/" + draft.Get("id")).Section(msg(heading))
+	}
 
 	// A part of a plate, or a plate that two vehicles have had, identifies nothing.
-	ada.Post("/visit", ada.NewVisit("123-CD", "1")).WantStatus(http.StatusUnprocessableEntity)
+	ada.Post("/visit", ada.NewVisit("123-CD", "1")).Shows(msg("visit.error.unknown_plate"))
 	ada.CheckIn(desktest.VIN(2), "5000", "plate", "AB-123-CD")
 	ada.Post("/visit", ada.NewVisit("AB-123-CD", "90000")).WantStatus(http.StatusUnprocessableEntity)
 }

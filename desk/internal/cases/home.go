@@ -51,7 +51,7 @@ func (a *Area) board(r *ui.Request) (board []ui.BoardColumn, err error) {
 		}
 		column := &board[slices.Index(kinds, item.Kind)]
 		column.Add(ui.BoardCard{
-			Plate: item.Plate, Title: i18n.Raw(cmp.Or(item.Vehicle, item.VIN)), Text: item.Task,
+			Plate: item.Plate, Title: i18n.Raw(cmp.Or(item.Vehicle, item.VIN)), Text: item.State,
 			Subtitle: i18n.M("case.waiting_for", "parties", item.Who), Status: dueCell(item), URL: item.URL,
 		}, allCases.URL)
 		if agenda.Others.Next != "" {

@@ -60,6 +60,7 @@ func Portal(a *Area) platform.Feature {
 					Label: i18n.M("portal.data"), URL: "/settings/data", Permission: authz.UsePortal,
 				},
 			},
+			Finders: []ui.Finder{a.repairFinder()},
 			Routes: slices.Concat(
 				homePages{a}.routes(), vehiclePages{a}.routes(), settingsPages{a}.routes(), publicPages{a}.routes()),
 		},
@@ -83,6 +84,7 @@ func Fleets(a *Area) platform.Feature {
 				Position: 30, Section: "settings",
 				Label: i18n.M("fleet.settings"), URL: "/fleet/settings", Permission: authz.ManageClient,
 			}},
+			Finders: []ui.Finder{a.fleetNameFinder()},
 			Routes: []ui.Route{
 				ui.Handle("GET /fleet", fleets.ViewFleet, p.showReport),
 				ui.Handle("GET /fleet/export", fleets.ViewFleet, p.exportReport),

@@ -62,7 +62,7 @@ func (p homePages) home(r *ui.Request) (err error) {
 	if view.Dashboard, err = p.Dashboard(r); err != nil {
 		return err
 	}
-	if view.Todos, err = r.CollectTodos(p.PartsOrderTodos); err != nil {
+	if view.Todos, err = r.CollectTodos(p.PartsOrderTodos, p.InvoiceTodos); err != nil {
 		return err
 	}
 	return r.Render(http.StatusOK, r.Page("portal-home", "home", i18n.M("menu.home")), view)

@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/damage"
@@ -9,12 +10,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
-	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
 
-// CustomersToContact lists the customers who have waited longest for a call.
+// CustomersToContact lists the customers who have waited longest for a call from the workshop.
 func (a *Area) CustomersToContact(r *ui.Request) (ui.Todos, error) {
-	if !r.Principal.Can(authz.EditCustomers) {
+	if !r.Principal.Can(authz.EditCustomers) || !r.HostIs("DLR") {
 		return ui.Todos{}, nil
 	}
 	const shown = 5
@@ -22,15 +22,13 @@ func (a *Area) CustomersToContact(r *ui.Request) (ui.Todos, error) {
 	page.Items = page.Items[:min(len(page.Items), shown)]
 	return ui.FirstTodos(page, ui.Link{}, func(c outlook.Contact) ui.Todo {
 		todo := ui.Todo{
-			Text: i18n.Raw(c.Customer.Name), Plate: c.Plate, Detail: i18n.Raw(c.Name), URL: vehicles.Path(c.VIN),
+			Text: i18n.Raw(c.Customer.Name), Plate: c.Plate, Detail: i18n.Raw(c.Name),
+			URL: "/visit?book=1&vin=" + url.QueryEscape(c.VIN), Action: i18n.M("today.book"),
 		}
 		if len(c.Reasons) > 0 {
 			if todo.Detail = c.Reasons[0].Text; c.Reasons[0].Overdue {
 				todo.Tone = "warn"
 			}
-		}
-		if r.HostIs("DLR") {
-			todo.URL, todo.Action = "/visit?book=1&vin="+url.QueryEscape(c.VIN), i18n.M("today.book")
 		}
 		return todo
 	}), err
@@ -45,7 +43,7 @@ func (a *Area) damageTodos(r *ui.Request) (ui.Todos, error) {
 	return ui.FirstTodos(page, ui.Link{Label: i18n.M("damage.list"), URL: "/damage"}, func(report damage.Report) ui.Todo {
 		return ui.Todo{
 			Tone: "warn", Text: i18n.M("damage.today", "client", report.ClientName), URL: report.Path(),
-			Detail: i18n.Join(i18n.Raw(report.VIN), i18n.Value(i18n.Date(report.CreatedAt))),
+			Plate: report.Plate, Detail: i18n.Join(i18n.Raw(cmp.Or(report.VehicleName, report.VIN)), i18n.Value(i18n.Date(report.CreatedAt))),
 		}
 	}), err
 }

@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/cases/casework"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/internal/rectype"
 )
 
@@ -143,11 +141,6 @@ func (u user) submitCaseForm(ctx context.Context, vin, id string, s caseStep) (s
 		return "", fmt.Errorf("the case does not offer it to %s", u.Name)
 	}
 	posted := fill(views[i], s.fields...)
-	for pair := range slices.Chunk(s.fields, 2) {
-		if strings.HasPrefix(pair[0], intake.FilePrefix) {
-			posted.Files = append(posted.Files, form.Upload{Field: pair[0], Data: placeholderPhoto()})
-		}
-	}
 	if result, err = u.desk.Cases.Submit(ctx, request, posted); result.Page != nil {
 		return "", result.Page.Errors
 	}

@@ -92,7 +92,7 @@ func applyForAccess(w *world) {
 	})
 }
 
-// notifyProgress tells a newly admitted client about a vehicle's existing repair orders.
+// notifyProgress tells a newly admitted client about a vehicle's open repair orders.
 func (w *world) notifyProgress(vin string) {
 	d := w.desks[garage]
 	// Send the reminders first, so that the newest notification is about the repair.
@@ -100,7 +100,9 @@ func (w *world) notifyProgress(vin string) {
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) error {
 		page, err := visits.Orders(tx, vin, time.Time{}, 0, "")
 		for _, order := range page.Items {
-			err = errors.Join(err, d.SelfService.NotifyProgress(tx, order))
+			if order.Editable() {
+				err = errors.Join(err, d.SelfService.NotifyProgress(tx, order))
+			}
 		}
 		return err
 	}))

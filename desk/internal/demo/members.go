@@ -15,6 +15,10 @@ func leaseInsureAndInspect(w *world) {
 		w.at(w.ago(v.age, 15), func() {
 			w.record("lessor", "lease-start", v.vin, "km", fmt.Sprint(v.km(w.now())), "due", w.day(lease.due))
 		})
+		w.at(w.ago(20, 11), func() {
+			w.record("reception", "grant", v.vin,
+				"vins", v.vin, "for", "finance", "grantee", lessor, "checked", "contract", "days", "90")
+		})
 	}
 	w.at(w.ago(140, 10), func() {
 		w.record("insurer", "damage", vin(ownersCar), "kind", "damage", "severity", "minor", "claim", "S-20417")
@@ -30,6 +34,9 @@ func leaseInsureAndInspect(w *world) {
 			"passed", "no", "code0", "1.1.14", "text0", "Front brake discs worn below the limit", "severity0", "major")
 	})
 	w.today(func() {
+		w.record("mechanic", "scan", vin(ownersCar), "tool", "Workshop tester", "mil_on", "no")
+		w.record("reception", "receipt", vin(ownersCar), "kind", "receipt", "issuer", "Pneus Exemple",
+			"issued", w.day(-200), "trust", "document_seen", "file:document", "")
 		w.addCustomers(insurer, ownersCar, 7)
 		w.addCustomers(station, 1, ownersCar)
 		w.addCustomers(lessor, 2, 4, 5, 8)

@@ -18,16 +18,19 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
-// unlinked lists the pages to which no link leads, by the role that opens them.
+// unlinked lists the pages that the walk would not find, by the role that opens them.
 var unlinked = map[string][]string{
-	"reception":    {"/search?q=clio", "/search?q=zzzz", "/no-such-page"},
+	"reception": {
+		"/search?q=clio", "/search?q=zzzz", "/no-such-page", "/parts/warranty", "/orders?stage=waiting", "/orders?stage=finished",
+	},
 	"inspector":    {"/follow-ups"},
 	"fleet_client": {"/search?q=filter"},
 }
 
-// needSecret lists the routes that the walk cannot reach, because they need a code from a mail, another program or a
-// form. The tests of their features inspect those that are pages.
-var needSecret = []string{}
+// notWalked matches the routes that are no pages, and the pages that need a secret from a mail or a provider. The
+// browser tests of their features inspect those pages.
+var notWalked = regexp.MustCompile(
+	`(/brand\.|/search/suggestions|/session|/calendar\.ics|/key|/file|/papers/|/documents/|/join|/reset|/sso|/unsubscribe)`)
 
 // foundPage is a page that a role can reach by following links.
 type foundPage struct {
@@ -91,6 +94,9 @@ func (v *visitor) walk(paths []string, requested func(*http.Request)) (pages []f
 		}
 		page := desktest.NewPage(v.t, "text/html", string(body))
 		page.Path = paths[0]
+		if starts > 0 { // each starting point leads to its own objects
+			clear(tried)
+		}
 		for _, address := range page.WantTranslated().Links() {
 			link, err := response.Request.URL.Parse(address)
 			desktest.Must(v.t, err)
@@ -177,8 +183,8 @@ func testEveryPage(t *testing.T, w *world, v *visitor) {
 		}
 		visit(r.ID, append([]string{r.home, "/"}, unlinked[r.ID]...))
 	}
-	if missed := routes.missed(); !slices.Equal(missed, needSecret) {
-		t.Errorf("the walk missed the routes\n%q\nbut should miss only\n%q", missed, needSecret)
+	if missed := slices.DeleteFunc(routes.missed(), notWalked.MatchString); len(missed) > 0 {
+		t.Errorf("the walk missed the routes %q", missed)
 	}
 }
 

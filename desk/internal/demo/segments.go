@@ -21,9 +21,13 @@ func saveSegments(w *world) {
 				sources, err := admin.desk.Segments.Sources(w.ctx, admin.Principal, function)
 				w.check(err)
 				for _, example := range sources.Examples() {
+					// Only the garage has customers with vehicles, which the log's facts need.
+					if function == segments.AllFunctions && admin.desk.Member != garage {
+						continue
+					}
 					filter := segments.Filter{Function: function, Purpose: example.Purpose, Conditions: example.Conditions}
 					w.addSegment(admin, segments.Segment{Name: example.Label().String(), Filter: filter},
-						segments.Plan{Name: "Personal invitation", Sent: w.day(-28), Days: 30})
+						segments.Plan{Name: "Personal invitation", Sent: w.day(-28), Days: 30, ControlPercent: 30})
 				}
 			}
 			gold := segments.Filter{

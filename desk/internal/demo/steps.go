@@ -13,6 +13,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/recording"
 )
@@ -24,10 +25,14 @@ func fill(view form.View, pairs ...string) form.Submission {
 	for _, field := range view.Fields {
 		values.Add(field.Name, field.Value)
 	}
+	posted := form.Submission{Values: values}
 	for pair := range slices.Chunk(pairs, 2) {
 		values[pair[0]] = strings.Split(pair[1], "|")
+		if strings.HasPrefix(pair[0], intake.FilePrefix) {
+			posted.Files = append(posted.Files, form.Upload{Field: pair[0], Data: placeholderPhoto()})
+		}
 	}
-	return form.Submission{Values: values}
+	return posted
 }
 
 // await waits until the log has accepted the records of a form.

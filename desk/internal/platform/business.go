@@ -112,6 +112,10 @@ func (p businessPage) Render(r *ui.Request, errs form.Errors) error {
 			Options: []form.Option{{Value: "yes", Label: i18n.M("branding.logo.remove")}},
 		})
 	}
+	if !errs[""].IsZero() { // a conflict: show the other version beside the user's
+		saved := i18n.Join(i18n.Raw(d.Name), i18n.Raw(d.Phone), i18n.Raw(d.Hours), i18n.Raw(d.Colour))
+		spec.Facts = []form.Fact{{Tone: "info", Text: i18n.M("branding.stored"), Detail: saved}}
+	}
 	view := struct {
 		Form   form.View
 		Saved  bool

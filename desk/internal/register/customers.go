@@ -70,7 +70,7 @@ func (p customerPages) renderList(r *ui.Request, errs form.Errors) (err error) {
 	table := ui.NewTable(ui.Pager{}, i18n.M("column.customer"), i18n.M("customer.phone"), i18n.M("customer.email"))
 	var found store.Page[customers.Customer]
 	if query == "" {
-		table.Columns[0] = r.SortableColumns("after", "customer")[0]
+		r.MakeSortable(&table.Columns[0], "after", "customer")
 		found, err = p.Customers.Sorted(r.Context(), r.Principal, r.Sort("after"), r.FormValue("after"))
 	} else {
 		found, err = p.Customers.Search(r.Context(), r.Principal, query, r.FormValue("after"))
@@ -116,9 +116,10 @@ func (p customerPages) renderCustomer(r *ui.Request, errs form.Errors) error {
 	}
 	view := struct {
 		customers.Customer
-		Vehicles ui.List[vehicles.Summary]
-		Forms    []form.View
-	}{Customer: customer, Vehicles: ui.NewList(r, "after", owned)}
+		Vehicles            ui.List[vehicles.Summary]
+		Forms               []form.View
+		HasPortal, Invoices bool
+	}{Customer: customer, HasPortal: p.PortalURL != nil, Invoices: r.HostIs("DLR", "MFR"), Vehicles: ui.NewList(r, "after", owned)}
 	path := customerPath(customer.ID)
 	if r.Principal.Can(authz.EditCustomers) {
 		view.Forms = append(view.Forms,

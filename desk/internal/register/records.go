@@ -69,7 +69,7 @@ func (p recordPages) show(r *ui.Request) error {
 		return err
 	}
 	if d.Vehicle && request.VIN == "" {
-		return askForVehicle(r, d)
+		return p.askForVehicle(r, d)
 	}
 	result, err := p.Records.Show(r.Context(), request, r.FormValue("typed"))
 	if err != nil {
@@ -78,12 +78,17 @@ func (p recordPages) show(r *ui.Request) error {
 	return renderRecord(r, http.StatusOK, result)
 }
 
-func askForVehicle(r *ui.Request, d recording.Definition) error {
+func (p recordPages) askForVehicle(r *ui.Request, d recording.Definition) error {
 	view := struct {
 		Title, Error i18n.Message
 		Typed        string
-	}{Title: d.Title(), Typed: strings.TrimSpace(r.FormValue("vin"))}
-	if vin, err := authz.VehicleID(view.Typed); err == nil {
+		Plates       bool
+	}{Title: d.Title(), Plates: r.Principal.Can(authz.ViewCustomers), Typed: strings.TrimSpace(r.FormValue("vin"))}
+	resolved, err := p.Vehicles.ResolvePlate(r.Context(), r.Principal, view.Typed)
+	if err != nil {
+		return err
+	}
+	if vin, err := authz.VehicleID(resolved); err == nil {
 		return r.Redirect(d.Path(vin))
 	}
 	status := http.StatusOK

@@ -128,10 +128,19 @@ func (p vehiclePages) renderCard(r *ui.Request, vin string, tab VehicleTab, shar
 			return err
 		}
 	}
+	// A vehicle in the desk's own lists has a page even if its history cannot be read.
+	listed := view.Registration.Revision > 0
+	if cardErr != nil && !listed {
+		matches, err := p.Vehicles.MatchingVINs(r.Context(), r.Principal, vin)
+		if err != nil {
+			return err
+		}
+		listed = slices.Contains(matches, vin)
+	}
 	switch {
 	case cardErr == nil:
 		view.Card, view.Pager = card, r.Pager("after", card.Timeline.Next)
-	case view.Registration.Revision > 0 && errors.Is(cardErr, vehicles.ErrUnknown):
+	case listed && errors.Is(cardErr, vehicles.ErrUnknown):
 		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, vehicles.ErrUnknown
 	case view.Registration.Revision > 0 && logclient.IsUnavailable(cardErr):
 		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, errHistoryOffline

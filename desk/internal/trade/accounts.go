@@ -39,7 +39,7 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	selection := billing.Selection(r.FormValue("show"))
-	documents, err := p.Billing.Documents(ctx, by, selection, r.FormValue("documents"))
+	documents, err := p.Billing.Documents(ctx, by, selection, r.Sort("documents"), r.FormValue("documents"))
 	if err != nil {
 		return err
 	}
@@ -59,6 +59,11 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		Seller: seller, Debts: debts, Trend: trendChart(seller, months), Filters: documentFilter(selection),
 		Accounts: accountTable(r, accounts), Documents: p.documentTable(r, documents),
 		Forms: []form.View{r.Present(importSpec, errs)},
+	}
+	for column, name := range map[int]string{1: "date", 2: "total", 3: "due"} {
+		if name == "date" || selection != "" {
+			r.MakeSortable(&view.Documents.Columns[column], "documents", name)
+		}
 	}
 	if added := ui.WholeNumber(r.FormValue("added")); added >= 0 {
 		result := i18n.M("billing.imported", "added", added, "skipped", ui.WholeNumber(r.FormValue("skipped")))

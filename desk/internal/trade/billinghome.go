@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"net/url"
 	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -10,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // trendChart compares invoices and payments by month. It is nil if there were none.
@@ -43,25 +43,20 @@ func (p billingPages) finder(permission authz.Permission) ui.Finder {
 	return ui.Finder{Position: 40, Name: "invoices", Title: i18n.M("billing.invoices"), Permission: permission, Find: find}
 }
 
-// todos has one item for all overdue invoices, because they are chased together.
-func (p billingPages) todos(r *ui.Request) (todos ui.Todos, err error) {
-	if !r.Principal.Can(authz.ManageBilling) {
-		return todos, nil
+// InvoiceTodos has one item for all overdue invoices, because they are chased or paid together.
+func (a *Area) InvoiceTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(authz.ManageBilling) && !r.Principal.Can(authz.ViewInvoices) {
+		return ui.Todos{}, nil
 	}
-	debts, err := p.Billing.Debts(r.Context(), r.Principal)
+	debts, err := a.Billing.Debts(r.Context(), r.Principal)
 	if err != nil || debts.OverdueInvoices == 0 {
-		return todos, err
+		return ui.Todos{}, err
 	}
-	seller, err := p.Billing.Seller(r.Context(), r.Principal)
-	todos.Items = []ui.Todo{{
-		Text: i18n.M("billing.todo", "count", debts.OverdueInvoices), Detail: i18n.Value(seller.Amount(debts.Overdue)),
-		URL: documentsPath(billing.OverdueInvoices), Action: i18n.M("todo.review"),
-	}}
-	return todos, err
-}
-
-func documentsPath(selection billing.Selection) string {
-	return "/billing?" + url.Values{"show": {string(selection)}}.Encode() + "#documents"
+	return ui.Todos{Items: []ui.Todo{{
+		Text:   i18n.M("billing.todo", "count", debts.OverdueInvoices),
+		Detail: i18n.Value(scalar.Amount{Hundredths: debts.Overdue, Currency: debts.Currency}),
+		URL:    "/billing?show=overdue#documents", Action: i18n.M("todo.review"),
+	}}}, nil
 }
 
 func (p billingPages) setup(r *ui.Request) ([]ui.SetupStep, error) {

@@ -47,7 +47,7 @@ func Billing(a *Area) platform.Feature {
 			},
 			Routes:  p.staffRoutes(),
 			Finders: []ui.Finder{p.finder(authz.ManageBilling)},
-			Todos:   []ui.TodoSource{p.todos},
+			Todos:   []ui.TodoSource{a.InvoiceTodos},
 			Setup:   []ui.SetupSource{p.setup},
 		},
 		Portal: platform.Site{

@@ -3,6 +3,7 @@ package trade
 import (
 	"errors"
 	"regexp"
+	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
@@ -36,6 +37,9 @@ func (p shopPages) requestTodos(r *ui.Request) (ui.Todos, error) {
 		return ui.Todos{}, nil
 	}
 	page, err := p.Orders.Requests().List(r.Context(), r.Principal, false, "")
+	page.Items = slices.DeleteFunc(page.Items, func(request *orders.Request) bool {
+		return request.Stage != orders.Requested && request.Stage != orders.Accepted && !p.overdue(request) // on order
+	})
 	return ui.FirstTodos(page, ui.Link{Label: label("requests"), URL: "/parts/requests"}, func(request *orders.Request) ui.Todo {
 		todo := ui.Todo{
 			Text: requestTitle(request), URL: orders.RequestPath(request.ID), Action: i18n.M("todo.review"),

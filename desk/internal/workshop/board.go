@@ -31,9 +31,6 @@ func (l lane) label() i18n.Message { return i18n.M("board.lane." + l.name) }
 
 func (l lane) path() string { return "/orders?stage=" + l.name }
 
-// laterBookings is the number of cards up to which bookings for later days fill the first lane.
-const laterBookings = 3
-
 func (a *Area) today(r *ui.Request) string { return a.Now().In(r.Printer.Zone).Format(time.DateOnly) }
 
 // WorkshopBoard returns the current orders by stage, with the earliest date first. It is empty unless the user works on
@@ -56,14 +53,13 @@ func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 		for _, stage := range l.stages {
 			column.Total += counts[stage]
 		}
-		for i, order := range orders.Items {
-			if i >= laterBookings && order.Stage == visits.Booked && order.Expected > a.today(r) {
-				column.MoreURL = l.path()
-				break
-			}
+		for _, order := range orders.Items {
 			card := ui.BoardCard{
 				Plate: order.Plate, Title: i18n.Raw(order.Title()), Subtitle: i18n.Raw(order.Customer),
 				Text: i18n.Raw(cmp.Or(order.Work, order.Order)), Status: a.urgency(r, order), URL: order.Path(),
+			}
+			if order.OpenRecall {
+				card.Warning = i18n.M("board.recall")
 			}
 			column.Add(card, l.path())
 		}

@@ -1,6 +1,7 @@
 package workshop
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -25,6 +26,7 @@ func (p visitPages) routes() []ui.Route {
 		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
 		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
 		ui.Handle("POST /visit", authz.EnterVisits, p.save).OnExpired(p.saveExpired),
+		ui.Handle("POST /visit/instead", authz.EnterVisits, p.useExisting).OnExpired(p.saveExpired),
 		ui.Handle("GET /visit/{id}/review", authz.EnterVisits, p.review),
 		ui.Handle("GET /visit/{id}/sheet", authz.EnterVisits, p.jobSheet),
 		ui.Handle("POST /visit/{id}/finish", authz.EnterVisits, p.finish),
@@ -58,6 +60,17 @@ func (p visitPages) begin(r *ui.Request) (err error) {
 	if v.Details, err = p.Visits.DefaultDetails(r.Context(), r.Principal); err != nil {
 		return err
 	}
+	if r.FormValue("book") != "" {
+		v.Purpose = string(visits.Book)
+	} else if r.FormValue("separate") == "" {
+		existing, err := p.existingOrders(r, v)
+		if err != nil {
+			return err
+		}
+		if len(existing) == 1 && existing[0].Stage == visits.Booked {
+			return r.Redirect(existing[0].Path() + "?go=on")
+		}
+	}
 	return p.showForm(r, v)
 }
 
@@ -67,6 +80,9 @@ func (p visitPages) show(r *ui.Request) error {
 		return err
 	}
 	if v.Stage == "" || v.Editable() && r.FormValue("go") != "" {
+		if v.Stage == visits.Booked && r.FormValue("km") != "" { // typed before the user chose this booking
+			v.Mileage, v.Unit = r.FormValue("km"), cmp.Or(r.FormValue("unit"), v.Unit)
+		}
 		return p.showForm(r, v)
 	}
 	return p.renderSaved(r, v, nil)
@@ -118,6 +134,9 @@ func (p visitPages) check(r *ui.Request) error {
 func (p visitPages) save(r *ui.Request) error {
 	edit, err := p.readTyped(r)
 	if err != nil {
+		return err
+	}
+	if asked, err := p.askAboutExisting(r, edit); asked || err != nil {
 		return err
 	}
 	blocked, err := p.Visits.Save(r.Context(), r.Principal, edit)

@@ -37,8 +37,9 @@ type visitFormView struct {
 	SuggestedWork []i18n.Message
 	ShowPrices    bool
 	EditContact   bool
-	Booking       bool      // the user came to book an appointment
-	Existing      []ui.Cell // the vehicle's other bookings and open orders
+	Existing      []visits.Row // the vehicle's other bookings and open orders
+	Asking        bool         // the check-in waits for the user to choose between them and another order
+	Separate      bool         // the user wants another order nevertheless
 }
 
 // Ticked reports whether an operation of the service plan is selected.
@@ -83,12 +84,14 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
 		return err
 	}
+	view.Separate = r.FormValue("separate") != ""
+	view.Asking = status == http.StatusConflict
 	if view.Existing, err = p.existingOrders(r, review.Visit); err != nil {
 		return err
 	}
 	if view.Stage != "" {
 		view.Heading = i18n.M("repair.title")
-	} else if view.Booking = r.FormValue("book") != ""; view.Booking {
+	} else if view.DraftBooking() {
 		view.Heading = i18n.M("visit.book")
 	}
 	for len(view.Lines) < minVisitLines {
@@ -108,30 +111,6 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 		page.URL = EditURL(view.Visit)
 	}
 	return r.Render(status, page, view)
-}
-
-// existingOrders lists the bookings and open orders that a new check-in would duplicate.
-func (p visitPages) existingOrders(r *ui.Request, v *visits.Visit) (links []ui.Cell, err error) {
-	if v.Stage != "" || v.Vehicle == "" {
-		return nil, nil
-	}
-	current, err := p.Visits.Matching(r.Context(), r.Principal, []string{v.Vehicle}, "", "")
-	for _, order := range current.Items {
-		switch order.Stage {
-		case visits.Booked:
-			links = append(links, ui.Cell{
-				Text: i18n.M("visit.existing.booking", "day", i18n.Day(order.Expected)), URL: order.Path() + "?go=on",
-				Detail: i18n.M("visit.existing.use_booking"),
-			})
-		case visits.Collected:
-		default:
-			links = append(links, ui.Cell{
-				Text: i18n.M("visit.existing.order", "stage", order.Stage.Label()), URL: order.Path(),
-				Detail: i18n.M("visit.existing.open_order"),
-			})
-		}
-	}
-	return links, err
 }
 
 // contactOnFile returns the plate and customer of a vehicle, if the VIN is valid and the user may see them.

@@ -102,6 +102,7 @@ type Result struct {
 type Page struct {
 	VIN     string
 	Vehicle string      // make and model, or the VIN
+	Partial bool        // the member may read only this case, not the vehicle's history
 	Case    *Detail     // nil on the form for a new case
 	Main    *form.View  // the step that awaits the user; nil if there is none
 	Others  []form.View // optional steps
@@ -153,7 +154,7 @@ func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) R
 		}
 		return new(intake.Form).View(a.Spec, s.cfg.DB.Now())
 	}
-	p := &Page{VIN: r.VIN, Vehicle: w.history.Title(), Case: w.detail, Errors: errs}
+	p := &Page{VIN: r.VIN, Vehicle: w.history.Title(), Partial: w.history.Partial, Case: w.detail, Errors: errs}
 	if w.main != nil {
 		p.Main = new(view(w.main))
 	}

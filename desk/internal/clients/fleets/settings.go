@@ -116,3 +116,26 @@ func (s *Service) SetLabel(ctx context.Context, by authz.Principal, typedVIN, la
 		return err
 	})
 }
+
+// NamedVehicle is a vehicle with the name that its company has given it.
+type NamedVehicle struct{ VIN, Label, Model string }
+
+// Named returns a page of the company's vehicles whose name contains a text.
+func (s *Service) Named(ctx context.Context, by authz.Principal, text, after string) (store.Page[NamedVehicle], error) {
+	if err := by.Require(ViewFleet); err != nil {
+		return store.Page[NamedVehicle]{}, err
+	}
+	scan := func(row store.Row) (v NamedVehicle, err error) {
+		err = row.Scan(&v.VIN, &v.Label, &v.Model)
+		return v, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[NamedVehicle], error) {
+		return store.List(tx, scan, store.Query{
+			Select: "c.vin, l.label, coalesce(v.name, '')",
+			From:   "client_vehicles c JOIN fleet_labels l ON l.vin = c.vin LEFT JOIN vehicles v ON v.vin = c.vin",
+			Where: `c.customer = ? AND coalesce(v.owner_changed_at, 0) <= c.since
+				AND instr(replace(lower(l.label), ' ', ''), replace(lower(?), ' ', ''))`,
+			Args: []any{by.Client, text}, Key: []string{"c.vin"}, After: after,
+		})
+	})
+}

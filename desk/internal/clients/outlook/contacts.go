@@ -32,6 +32,7 @@ type Contact struct {
 }
 
 // Contacts returns a page of the customers to contact, starting with those who have waited longest.
+// It omits vehicles that are booked or in the workshop.
 func (s *Service) Contacts(ctx context.Context, by authz.Principal, after string) (store.Page[Contact], error) {
 	scope, err := by.Scope(authz.EditCustomers)
 	if err != nil {
@@ -42,7 +43,8 @@ func (s *Service) Contacts(ctx context.Context, by authz.Principal, after string
 		return store.List(tx, func(row store.Row) (Contact, error) { return s.scanContact(tx, row) }, store.Query{
 			Select: "f.vin, f.version, r.plate, c.id, c.name, c.phone, c.email", From: contactTables,
 			Where: inScope + ` AND f.contact_at <= ? AND NOT EXISTS (
-				SELECT 1 FROM customer_contacts WHERE customer = c.id AND vin = f.vin AND at > ?)`,
+				SELECT 1 FROM customer_contacts WHERE customer = c.id AND vin = f.vin AND at > ?) AND NOT EXISTS (
+				SELECT 1 FROM visits WHERE vehicle = f.vin AND (state = 'open' OR stage IN ('booked', 'ready')))`,
 			Args: append(args, tx.Now(), tx.Now().Add(-contactPause)),
 			Key:  []string{"f.contact_at", "f.vin"}, After: after,
 		})

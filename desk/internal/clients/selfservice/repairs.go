@@ -2,6 +2,7 @@ package selfservice
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
@@ -234,4 +236,32 @@ func Appointments(tx *store.Tx, customer int64) ([]reminders.Entry, error) {
 		WHERE owned.customer = ? AND created_at >= owned_from AND expected <> '' AND stage NOT IN ('', ?, ?)
 			AND (observed > 0 OR owned.customer IN (visits.customer, booked_by))`, // see requiredCustomer
 		customer, visits.Collected, visits.Cancelled)
+}
+
+// RepairsNumbered returns the user's repair orders that have a number, however it is typed.
+func (s *Service) RepairsNumbered(ctx context.Context, by authz.Principal, number string) (found []*visits.Visit, err error) {
+	if err := by.Require(authz.UsePortal); err != nil {
+		return nil, err
+	}
+	ids, err := store.Read(ctx, s.DB, func(tx *store.Tx) ([]string, error) {
+		candidates, err := search.Vehicles.Exact(tx, store.PageSize, search.Order, number, "")
+		if err != nil {
+			return nil, err
+		}
+		return store.All(tx, store.Column[string], `SELECT o.id
+			FROM json_each(?) AS hit CROSS JOIN vehicles AS v ON v.id = hit.value
+				CROSS JOIN client_vehicles AS owned ON owned.vin = v.vin CROSS JOIN visits AS o ON o.vehicle = v.vin
+			WHERE owned.customer = ? AND stage <> '' AND `+search.CompactSQL("input ->> 'order'")+` = ? ORDER BY o.id DESC`,
+			store.JSON(&candidates), by.Client, search.Normalise(number))
+	})
+	for _, id := range ids {
+		// Repair decides whether the order is this client's rather than a former owner's.
+		order, err := s.Repair(ctx, by, id)
+		if err == nil {
+			found = append(found, order)
+		} else if !errors.Is(err, store.ErrNotFound) && !errors.Is(err, vehicles.ErrSold) {
+			return nil, err
+		}
+	}
+	return found, err
 }

@@ -79,11 +79,22 @@ type BoardCard struct {
 	Plate                 string
 	Title, Subtitle, Text i18n.Message
 	Status                Cell
+	Warning               i18n.Message // a second badge
 	URL                   string
 }
 
-// MaxBoardCards is the number of cards in a column.
-const MaxBoardCards = 6
+const (
+	// MaxBoardCards is the number of cards in a column.
+	MaxBoardCards = 8
+	// unfoldedCards is the number of cards that leaves room on the first screen for the list below the board.
+	unfoldedCards = 2
+)
+
+// Unfolded returns the first cards.
+func (c BoardColumn) Unfolded() []BoardCard { return c.Cards[:min(len(c.Cards), unfoldedCards)] }
+
+// Folded returns the cards that are shown on request.
+func (c BoardColumn) Folded() []BoardCard { return c.Cards[len(c.Unfolded()):] }
 
 // Add appends a card. If the column is full, it links to the whole list instead.
 func (c *BoardColumn) Add(card BoardCard, listURL string) {

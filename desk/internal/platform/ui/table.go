@@ -74,20 +74,26 @@ func Columns(names ...string) (columns []Column) {
 // SortableColumns is like Columns, but each heading has a link that sorts the list. The first argument identifies
 // the list, as for Request.Sort.
 func (r *Request) SortableColumns(param string, names ...string) []Column {
-	columns, current, query := Columns(names...), r.Sort(param), r.URL.Query()
-	query.Del(param)
+	columns := Columns(names...)
 	for i, name := range names {
-		switch {
-		case current.Column != name:
-		case current.Descending:
-			columns[i].Order = "descending"
-		default:
-			columns[i].Order, name = "ascending", "-"+name
-		}
-		query.Set("sort_"+param, name)
-		columns[i].URL = "?" + query.Encode()
+		r.MakeSortable(&columns[i], param, name)
 	}
 	return columns
+}
+
+// MakeSortable gives one heading the link that sorts a list by the named column.
+func (r *Request) MakeSortable(column *Column, param, name string) {
+	switch current := r.Sort(param); {
+	case current.Column != name:
+	case current.Descending:
+		column.Order = "descending"
+	default:
+		column.Order, name = "ascending", "-"+name
+	}
+	query := r.URL.Query()
+	query.Del(param)
+	query.Set("sort_"+param, name)
+	column.URL = "?" + query.Encode()
 }
 
 // NewTable returns a table without rows.

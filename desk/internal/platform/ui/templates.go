@@ -128,6 +128,7 @@ func templateFuncs(p *i18n.Printer) template.FuncMap {
 		"notice":     newNotice,
 		"badge":      func(tone, text string) Cell { return Cell{Tone: tone, Text: i18n.Raw(text)} },
 		"iconPath":   iconPath,
+		"dialled":    func(phone string) string { return strings.ReplaceAll(phone, "(0)", "") },
 		"qr":         newQRCode,
 	}
 }

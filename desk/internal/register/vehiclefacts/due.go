@@ -67,6 +67,9 @@ func (f *Facts) NextInspection(now time.Time) Alert {
 	}
 	today, due := dayOf(now), f.Due[0]
 	alert := Alert{Text: i18n.M("fleet.due.inspection"), Day: due.Day}
+	if due.Reached {
+		alert.Text = i18n.M("fleet.due.retest")
+	}
 	if alert.Overdue = due.Reached || due.Day != "" && due.Day < today; alert.Overdue && due.Day > today {
 		alert.Day = ""
 	}

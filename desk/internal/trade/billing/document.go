@@ -160,9 +160,10 @@ const (
 
 const isOverdue = "outstanding > 0 AND content ->> 'due' < ?"
 
-// Documents returns a page of documents, newest first.
+// Documents returns a page of documents, by default newest first. All can be sorted by "date", which follows their
+// order of issue, and the unpaid ones also by "total" and "due".
 func (s *Service) Documents(
-	ctx context.Context, by authz.Principal, selection Selection, after string,
+	ctx context.Context, by authz.Principal, selection Selection, sort store.Sort, after string,
 ) (store.Page[Document], error) {
 	seller, err := s.Seller(ctx, by)
 	if err = cmp.Or(by.Require(authz.ManageBilling), err); err != nil {
@@ -174,6 +175,13 @@ func (s *Service) Documents(
 		query.Where = "id IN (SELECT id FROM invoices WHERE outstanding > 0)"
 	case OverdueInvoices:
 		query.Where, query.Args = "id IN (SELECT id FROM invoices WHERE "+isOverdue+")", []any{seller.today(s.DB.Now())}
+	}
+	if sort.Column == "date" {
+		query.Descending = sort.Descending
+	} else if query.Where != "true" {
+		query = query.Sorted(sort, map[string]string{
+			"total": "(content ->> 'net') + (content ->> 'vat')", "due": "content ->> 'due'",
+		})
 	}
 	return s.list(ctx, query)
 }

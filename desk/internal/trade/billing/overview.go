@@ -53,12 +53,13 @@ func (s *Service) Trend(ctx context.Context, by authz.Principal, customer int64)
 type Debts struct {
 	Unpaid, Overdue                 int64
 	UnpaidInvoices, OverdueInvoices int64
+	Currency                        string
 }
 
-// Debts totals the unpaid invoices.
+// Debts totals the unpaid invoices: all of them for staff, and a client's own for its users.
 func (s *Service) Debts(ctx context.Context, by authz.Principal) (Debts, error) {
-	if err := by.Require(authz.ManageBilling); err != nil {
-		return Debts{}, err
+	if !mayView(by, by.Client) {
+		return Debts{}, authz.ErrForbidden
 	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (d Debts, err error) {
 		seller, err := loadSeller(tx)
@@ -67,8 +68,10 @@ func (s *Service) Debts(ctx context.Context, by authz.Principal) (Debts, error) 
 		}
 		err = tx.Get(`SELECT coalesce(sum(outstanding), 0), count(*), coalesce(sum(outstanding) FILTER (WHERE overdue), 0),
 				count(*) FILTER (WHERE overdue)
-			FROM (SELECT outstanding, `+isOverdue+` AS overdue FROM invoices WHERE outstanding > 0)`, seller.today(tx.Now())).
+			FROM (SELECT outstanding, `+isOverdue+` AS overdue FROM invoices WHERE outstanding > 0 AND ? IN (0, customer))`,
+			seller.today(tx.Now()), by.Client).
 			Scan(&d.Unpaid, &d.UnpaidInvoices, &d.Overdue, &d.OverdueInvoices)
+		d.Currency = seller.Currency
 		return d, err
 	})
 }

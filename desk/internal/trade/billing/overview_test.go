@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 )
 
@@ -32,21 +33,24 @@ func TestTrendAndDebtsAgreeWithTheDocuments(t *testing.T) {
 	}
 	debts, err := f.Debts(ctx, admin)
 	f.must(err)
-	want(t, "the debts", debts, billing.Debts{Unpaid: 80_00 + 60_00, UnpaidInvoices: 2})
+	want(t, "the debts", debts, billing.Debts{Currency: "EUR", Unpaid: 80_00 + 60_00, UnpaidInvoices: 2})
 
 	due, err := time.Parse(time.DateOnly, december.Due)
 	f.must(err)
 	f.now = due.Add(36 * time.Hour) // the other invoice is due on this day
 	debts, err = f.Debts(ctx, admin)
 	f.must(err)
-	want(t, "the later debts", debts, billing.Debts{Unpaid: 140_00, UnpaidInvoices: 2, Overdue: 80_00, OverdueInvoices: 1})
-	overdue, err := f.Documents(ctx, admin, billing.OverdueInvoices, "")
+	want(t, "the later debts", debts, billing.Debts{Currency: "EUR", Unpaid: 140_00, UnpaidInvoices: 2, Overdue: 80_00, OverdueInvoices: 1})
+	overdue, err := f.Documents(ctx, admin, billing.OverdueInvoices, store.Sort{}, "")
 	f.must(err)
 	if len(overdue.Items) != 1 || overdue.Items[0].ID != december.ID {
 		t.Errorf("the overdue invoices are %v", overdue.Items)
 	}
 
 	client := authz.Principal{Role: authz.Owner, Client: 2}
+	debts, err = f.Debts(ctx, client)
+	f.must(err)
+	want(t, "a client's debts", debts, billing.Debts{Currency: "EUR", Unpaid: 60_00, UnpaidInvoices: 1})
 	for _, customer := range []int64{0, 1} {
 		if _, err := f.Trend(ctx, client, customer); !errors.Is(err, authz.ErrForbidden) {
 			t.Errorf("a client's request for the trend of account %d: %v", customer, err)

@@ -100,6 +100,9 @@ type Decision struct {
 	Revision int64         `json:"revision,omitempty"`
 }
 
+// Declined reports whether the customer has refused the estimate.
+func (d Decision) Declined() bool { return d.Revision > 0 && !d.Approved }
+
 // DecideEstimate approves or declines the estimate of the given revision. It fails with desk_conflict if the order has
 // changed since. A declined order returns to Diagnosing.
 func (s *Service) DecideEstimate(tx *store.Tx, id string, revision int64, approve bool) error {

@@ -9,10 +9,11 @@ import (
 
 // Details holds the optional fields of a repair order, as typed.
 type Details struct {
-	Day   string `json:"day,omitempty"`   // initial value of Progress.Expected
-	Notes string `json:"notes,omitempty"` // internal notes, never sent to the log
-	Rate  string `json:"rate,omitempty"`  // hourly labour rate; empty once the work is signed
-	VAT   string `json:"vat,omitempty"`   // VAT rate in per cent
+	Purpose string `json:"purpose,omitempty"` // "book" if the draft was begun as a booking
+	Day     string `json:"day,omitempty"`     // initial value of Progress.Expected
+	Notes   string `json:"notes,omitempty"`   // internal notes, never sent to the log
+	Rate    string `json:"rate,omitempty"`    // hourly labour rate; empty once the work is signed
+	VAT     string `json:"vat,omitempty"`     // VAT rate in per cent
 
 	OdometerWork  string `json:"odometer_work,omitempty"`  // one of OdometerWork
 	OdometerAfter string `json:"odometer_after,omitempty"` // the reading after the odometer work
@@ -32,6 +33,7 @@ func (d *Details) fields(currency string) []detailField {
 	odometerWork := append([]form.Option{{Label: i18n.M("repair.odometer.none")}},
 		form.Options(OdometerWork, func(kind string) i18n.Message { return i18n.M("repair.odometer." + kind) })...)
 	return []detailField{
+		{"purpose", &d.Purpose, form.Field{Name: "purpose", Kind: form.Hidden}},
 		{"customer", &d.Notes, form.Field{
 			Name: "notes", Kind: form.TextArea, Label: i18n.M("repair.notes"), Help: i18n.M("repair.notes.hint"),
 		}},

@@ -61,6 +61,9 @@ func (r *Review) addReminders() {
 	if r.Stage == AwaitingApproval {
 		remind(i18n.M("repair.reminder.unapproved"))
 	}
+	if r.Decision.Declined() {
+		remind(i18n.M("repair.reminder.declined"))
+	}
 	if r.Decision.Approved && r.Bill().Gross.Hundredths > r.Decision.Gross.Hundredths {
 		remind(i18n.M("repair.reminder.estimate", "amount", r.Decision.Gross))
 	}

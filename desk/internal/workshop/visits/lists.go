@@ -17,6 +17,7 @@ type Row struct {
 	State                                            State
 	Work                                             string // the first line of work, or else the notes
 	Flagged                                          bool
+	OpenRecall                                       bool // set only for a booking, so that staff can plan the remedy
 	Declined                                         bool // the customer declined the estimate, and staff have not moved the order on
 }
 
@@ -53,6 +54,7 @@ func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Qu
 	}
 	query := store.Query{
 		Select: `o.id, state, stage, expected, flagged, coalesce(input ->> 'order', ''), o.vehicle, decision,
+			coalesce((SELECT facts -> '$.recalls[0]' NOTNULL FROM vehicle_facts WHERE vin = o.vehicle AND stage = 'booked'), 0),
 			coalesce(input ->> '$.lines[0].work', input ->> 'notes', ''), ` + vehicleName + ", " + plate + ", " + customer,
 		From: from + rowJoins, Where: inScope + " AND " + condition + " AND " + notRefused, Args: append(scopeArgs, args...),
 		Key: []string{"o.id"}, Descending: true,
@@ -67,8 +69,8 @@ func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Qu
 func scanRow(row store.Row) (r Row, err error) {
 	var decision Decision
 	err = row.Scan(&r.ID, &r.State, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, store.JSON(&decision),
-		&r.Work, &r.VehicleName, &r.Plate, &r.Customer)
-	r.Declined = decision.Revision > 0 && !decision.Approved && r.Stage == Diagnosing
+		&r.OpenRecall, &r.Work, &r.VehicleName, &r.Plate, &r.Customer)
+	r.Declined = decision.Declined() && r.Stage == Diagnosing
 	return r, err
 }
 

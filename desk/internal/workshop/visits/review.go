@@ -129,11 +129,13 @@ func (s *Service) LookUp(ctx context.Context, by authz.Principal, v *Visit) (*Re
 }
 
 func (r *Review) validate(by authz.Principal) {
-	const vinLength = 17
+	const vinLength, longestPlate = 17, 11
 	r.Errors = r.Input.validate(r.known)
 	if _, err := authz.VehicleID(r.VIN); err != nil {
 		r.Errors["vin"] = i18n.M("visit.error.vin_characters")
-		if length := utf8.RuneCountInString(strings.Join(strings.Fields(r.VIN), "")); length != vinLength {
+		if length := utf8.RuneCountInString(strings.Join(strings.Fields(r.VIN), "")); length > 0 && length <= longestPlate {
+			r.Errors["vin"] = i18n.M("visit.error.unknown_plate")
+		} else if length != vinLength {
 			r.Errors["vin"] = i18n.M("visit.error.vin_length", "length", length)
 		}
 	}

@@ -203,6 +203,16 @@ func (v *Visit) stepRecord(step string) *submit.Record {
 	return nil
 }
 
+// OnlyArrival reports whether nothing but the vehicle and its mileage has been entered.
+func (v *Visit) OnlyArrival() bool {
+	rest := v.Input
+	rest.VIN, rest.Mileage = "", ""
+	return rest.empty() && len(v.Attachments) == 0
+}
+
+// DraftBooking reports whether the visit is a booking that has not been saved yet.
+func (v *Visit) DraftBooking() bool { return v.Stage == "" && v.Purpose == string(Book) }
+
 // Editable reports whether the order's content can still change.
 func (v *Visit) Editable() bool { return v.Work() == nil && v.Stage != Cancelled }
 

@@ -76,7 +76,7 @@ if (document.getElementById('visit')) {
     // A warning that appears after Save was pressed must not count as seen.
     if (!deferredSubmit) replaceRegions(page, [...liveRegions, 'attachments']);
     if (location.pathname === '/visit' && form.elements.revision.value !== '0') {
-      history.replaceState(null, '', '/visit/' + form.elements.id.value + (form.elements.book ? '?book=1' : ''));
+      history.replaceState(null, '', '/visit/' + form.elements.id.value);
     }
   };
 
