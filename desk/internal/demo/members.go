@@ -16,7 +16,7 @@ func leaseInsureAndInspect(w *world) {
 			w.record("lessor", "lease-start", v.vin, "km", fmt.Sprint(v.km(w.now())), "due", w.day(lease.due))
 		})
 		w.at(w.ago(20, 11), func() {
-			w.record("reception", "grant", v.vin,
+			w.record("reception", "grant", "",
 				"vins", v.vin, "for", "finance", "grantee", lessor, "checked", "contract", "days", "90")
 		})
 	}
