@@ -27,7 +27,7 @@ func saveSegments(w *world) {
 					}
 					filter := segments.Filter{Function: function, Purpose: example.Purpose, Conditions: example.Conditions}
 					w.addSegment(admin, segments.Segment{Name: example.Label().String(), Filter: filter},
-						segments.Plan{Name: "Personal invitation", Sent: w.day(-28), Days: 30, ControlPercent: 30})
+						segments.Plan{Name: "Personal invitation", Sent: w.day(-28), Days: 30, ControlPercent: 20})
 				}
 			}
 			gold := segments.Filter{
