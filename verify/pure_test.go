@@ -15,25 +15,38 @@ import (
 
 const module = "github.com/milepost-log/milepost/"
 
-// The verifier links no storage, Raft or HTTP. It links crypto/tls and net only because package certs parses TLS
-// keys.
-func TestVerifierLinksNoNode(t *testing.T) {
-	t.Parallel()
-	out, err := exec.Command("go", "list", "-deps", "./...").Output()
+// dependencies lists the packages that some packages link, including themselves.
+func dependencies(t *testing.T, patterns ...string) []string {
+	t.Helper()
+	out, err := exec.Command("go", append([]string{"list", "-deps"}, patterns...)...).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	deps := strings.Fields(string(out))
-	if !slices.Contains(deps, module+"verify/render/page") || !slices.Contains(deps, module+"record/jcs") {
-		t.Fatalf("these are not all of what a verifier links: %q", deps)
+	return strings.Fields(string(out))
+}
+
+// The verifier links no storage, Raft or HTTP. It links crypto/tls and net only because package certs parses TLS
+// keys. Package sheet is the exception for net/http, which the spreadsheet library imports to recognise pictures.
+func TestVerifierLinksNoNode(t *testing.T) {
+	t.Parallel()
+	const sheet = module + "verify/fleet/sheet"
+	all := dependencies(t, "./...")
+	if !slices.Contains(all, module+"verify/render/page") || !slices.Contains(all, module+"record/jcs") {
+		t.Fatalf("these are not all of what a verifier links: %q", all)
 	}
-	for _, d := range deps {
-		for _, no := range []string{"net/http", "os/exec", "go.etcd.io/bbolt", "github.com/hashicorp/raft", module + "log", module + "node", module + "cmd", module + "record/importer"} {
-			if d == no || strings.HasPrefix(d, no+"/") {
-				t.Errorf("a verifier links %s", d)
+	refuse := func(linked []string, forbidden ...string) {
+		for _, d := range linked {
+			for _, no := range forbidden {
+				if d == no || strings.HasPrefix(d, no+"/") {
+					t.Errorf("a verifier links %s", d)
+				}
 			}
 		}
 	}
+	refuse(all, "os/exec", "go.etcd.io/bbolt", "github.com/hashicorp/raft",
+		module+"log", module+"node", module+"cmd", module+"record/importer")
+	others := slices.DeleteFunc(all, func(d string) bool { return d == sheet || !strings.HasPrefix(d, module+"verify") })
+	refuse(dependencies(t, others...), "net/http")
 }
 
 // impure lists the packages and time functions that depend on the machine.

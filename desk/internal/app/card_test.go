@@ -81,7 +81,10 @@ func TestCardLeadsToTheVehiclesOrders(t *testing.T) {
 	open := clerk.CheckIn(vin, "24055", "order", "OR-2").Path
 	d.Drain()
 
-	page := clerk.Get(card).Lacks(msg("vehicle.check_in"), msg("vehicle.tab.condition"), msg("vehicle.tab.cases"))
+	page := clerk.Get(card).Lacks(msg("vehicle.check_in"), msg("vehicle.tab.condition"))
+	if empty := page.URLs("^" + card + "/cases$"); len(empty) > 0 {
+		t.Errorf("the page links to the empty tab %s", empty[0])
+	}
 	orders := page.Section(msg("vehicle.tab.orders"))
 	got := []string{page.Link(msg("vehicle.order.open", "number", "OR-2")).Attr("href"), orders.Link("OR-1").Attr("href")}
 	if want := []string{open, closed}; !slices.Equal(got, want) {

@@ -132,7 +132,7 @@ func obviousTarget(r *ui.Request, query string, results []searchResult, behind b
 		return exact[0]
 	case len(all) == 1 && !behind:
 		return all[0]
-	case len(all) == 0 && err == nil && r.Principal.Role.IsStaff():
+	case len(all) == 0 && err == nil && r.Principal.Client == 0:
 		return vehicles.Path(vin)
 	}
 	return ""
