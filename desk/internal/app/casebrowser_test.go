@@ -103,7 +103,7 @@ func TestClaimInABrowser_Long(t *testing.T) {
 		evidencePDF)
 	// The person who decided the claim cannot also decide the appeal.
 	waitForCase(p.support, "/cases", msg("agenda.others"), msg("case.task.warranty.appeal_decided"))
-	waitForTask(second, msg("case.task.warranty.appeal_decided"))
+	waitForCase(second, "/cases", msg("agenda.kind.warranty"), msg("case.task.warranty.appeal_decided"))
 	b.visit(second, claim, msg("case.next.mine"))
 	b.send("decide", msg("case.next.others", "task", msg("case.task.warranty.job_report")), "outcome", "granted",
 		"reasons", "The invoice proves it.")
@@ -137,7 +137,7 @@ func TestDisputeInABrowser_Long(t *testing.T) {
 	b.send("decide", msg("correction.statement.mileage", "distance", "171,000 km"),
 		"found0", "not_actual", "km0", "171,000", "found1", "actual", "reasons", "The photo shows 148,900 km.")
 	b.visit(clerk, card, msg("case.state.decided"))
-	b.See(msg("locale:lead.no"))
+	b.See(msg("vehicle.verdict.no"))
 
 	file, err := buyersClient(t, clerk, vin).Proof(t.Context(), record.VehicleSubject(vin))
 	desktest.Must(t, err)
@@ -157,11 +157,12 @@ func TestCustomersInABrowser_Long(t *testing.T) {
 	b.visit(admin, "/cars/"+vin+"/customer", msg("customer.plate"))
 	b.send("register", "GH-482-KL", odilesDetails...)
 	b.Inspect("card")
+	b.Click(`.tabs a[href$="/access"]`)
 	b.send("share", msg("share.scan"), "paper", "registration")
 	b.Inspect("share")
 	b.Open("/cars")
 	b.Inspect("vehicles")
-	b.TabTo("#q", "06 39 98\r")
+	b.TabTo("#search", "06 39 98\r")
 	b.See(msg("customer.edit"))
 	b.Inspect("customer")
 	b.send("erase", msg("customer.none"), "confirm", "yes")

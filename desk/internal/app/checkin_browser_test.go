@@ -71,6 +71,7 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	}`)
 	b.Upload("#photos [type=file]", "dashboard.heic", []byte(heicHeader))
 	b.Fill("[name=order]", "OR-2")
+	b.Click("[name=separate]")
 	b.Click("#review")
 	b.See(msg("visit.files.wait"))
 	b.Eval("finishUpload()")

@@ -3,6 +3,7 @@ package app_test
 import (
 	"fmt"
 	"net/http"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -61,10 +62,10 @@ func (c *consortium) day(offset int) string {
 }
 
 // card returns the dealer's current page of a vehicle.
-func (c *consortium) card(vin string) *desktest.Page {
+func (c *consortium) card(vin string, tab ...string) *desktest.Page {
 	c.t.Helper()
 	c.dealer.Desk.Model.Invalidate(vin)
-	return c.dealer.Get("/cars/" + vin)
+	return c.dealer.Get(path.Join("/cars", vin, path.Join(tab...)))
 }
 
 // fillRecord opens a form for a vehicle and sends it once, which leads to its review or its errors. The fields are

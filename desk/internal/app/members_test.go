@@ -87,9 +87,10 @@ func (c *consortium) publishProducts(vin string) {
 
 	enterRecord(c.dealer, "sale", vin, "kind", "first_sale", "day", c.day(-300), "km", "12", "certification", "actual")
 	enterRecord(c.dealer, "reading", vin, "purpose", "periodic", "km", "18000", "day", c.day(-2))
-	c.card(vin).Shows("100,000 km", "OIL", msg("software.outstanding", "unit", "VCM", "version", "5B")).Lacks("9Z")
+	c.card(vin).Shows("100,000 km", "OIL")
+	c.card(vin, "condition").Shows(msg("software.outstanding", "unit", "VCM", "version", "5B")).Lacks("9Z")
 	enterRecord(c.dealer, "software", vin, "ecu", "vcm", "after", "5B", "method", "shop")
-	c.card(vin).Shows(msg("software.current", "unit", "VCM", "version", "5B"))
+	c.card(vin, "condition").Shows(msg("software.current", "unit", "VCM", "version", "5B"))
 }
 
 func (c *consortium) tradeVehicle(vin string) {
@@ -101,9 +102,10 @@ func (c *consortium) tradeVehicle(vin string) {
 	enterRecord(c.dealer, "receipt", vin, "kind", "invoice", "issuer", "Roadside Garage", "issued", c.day(-100),
 		"trust", "copy", "km", "12000", "file:document", evidencePDF)
 	enterRecord(c.dealer, "scan", vin, "tool", "Reader", "battery_12v_mv", "12,4", "code0", "p0301", "status0", "stored")
-	c.card(vin).Labelled(msg("field.dtcs")).Shows("P0301")
+	c.card(vin, "condition").Labelled(msg("field.dtcs")).Shows("P0301")
 	enterRecord(c.dealer, "scan", vin, "tool", "Reader", "soh_100", "91.5")
-	c.card(vin).Shows("AB-123-CD", "Larger wheels", "Roadside Garage", "12.4", "91.5")
+	c.card(vin, "condition").Shows("12.4", "91.5")
+	c.card(vin, "history").Shows("AB-123-CD", "Larger wheels", "Roadside Garage")
 	for _, r := range c.log.Records(vin) {
 		if strings.Contains(r.Text, "AB-123-CD") {
 			c.t.Errorf("the plate is on the log in %s", r.Type)
@@ -121,7 +123,7 @@ func (c *consortium) workOnOdometers(replaced, classic string) {
 	before := c.log.Reading(desktest.Lyon, classic, 99_100, 200)
 	enterRecord(c.dealer, "rollover", classic, "digits", "5", "before_ref", before, "km", "1200")
 	for _, vin := range []string{replaced, classic} {
-		c.card(vin).Shows(msg("vehicle.last_mileage")).Lacks(msg("locale:lead.no"))
+		c.card(vin).Shows(msg("vehicle.last_mileage")).Lacks(msg("vehicle.verdict.no"))
 	}
 }
 
@@ -264,7 +266,8 @@ func (c *consortium) countMembers() {
 		c.insurer.Post("/members", nil)
 		c.insurer.Desk.Drain()
 	}
-	first := c.insurer.Get("/members?sort_members=-contradicted").Shows(msg("oversight.basis", "vehicles", "8")).Rows()[0]
+	members := c.insurer.Get("/members?sort_members=-contradicted").Shows(msg("oversight.basis", "vehicles", "8"))
+	first := members.Row(verbatim("(example)"))
 	half, none := msg("oversight.rate", "count", "1", "percent", "50"), msg("oversight.rate", "count", "0", "percent",
 		"0")
 	for column, want := range map[string]string{

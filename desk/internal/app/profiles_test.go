@@ -64,7 +64,7 @@ func TestProfileReviewAndMergeInBrowser_Long(t *testing.T) {
 	admin.Get("/profiles/1").Lacks(verbatim("Lease"), msg("purpose.marketing"))
 	finance.Try("/profiles/1").WantStatus(http.StatusNotFound)
 	importFile(finance, "finance", "id,date,name\n2,2026-05-04,Odile Exemple")
-	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=dismiss")).Shows(msg("billing.none"))
+	admin.Post("/matches/1/3", admin.Get("/matches/1/3").Form("do=dismiss")).Shows(msg("identity.none"))
 	admin.Post("/matches/1", admin.Get("/matches/1").Form("do=compare", "other", "3")).Shows(msg("identity.compare"))
 }
 

@@ -154,6 +154,7 @@ func TestClaimIsAssessedAndStaysListedAfterItsEnd_Long(t *testing.T) {
 	b := desktest.NewBrowser(t)
 	b.As(p.clerk)
 	b.Open(claim)
+	b.Click("details:has([data-print]) summary")
 	b.See(msg("case.print"))
 	_, err := chromedp.Call(b.Context(), emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
 	desktest.Must(t, err)

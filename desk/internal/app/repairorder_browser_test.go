@@ -90,6 +90,7 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 
 	// A new instrument cluster starts at zero.
 	b.visit(p.clerk, "/visit?vin="+p.vin, msg("visit.last", "mileage", "47,000 km"))
+	b.Click("[name=separate]")
 	b.Fill("#km", "47010")
 	b.Fill("[name=order]", "OR-2")
 	b.Fill("[name=work0]", "Instrument cluster")
@@ -113,10 +114,11 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.Fill("#vin", p.vin)
 	b.See(msg("locale:stolen"))
 	b.Open(p.card)
-	b.Wait(`document.querySelector(".answer.bad")`)
+	b.Wait(`document.querySelector(".notice.bad")`)
 	b.Wait(`document.querySelector(".plot .dim").getBoundingClientRect().right <
 		document.querySelector(".plot .way").getBoundingClientRect().left`)
 	b.Inspect("card-stolen")
+	b.Click(`details:has([href$="/sheet"]) summary`)
 	b.Click(`a[href$="/sheet"]`)
 	b.See(msg("sheet.omitted"))
 	b.See(verbatim("Yearly service, ") + msg("visit.recall.work", "number", "26V-014"))

@@ -189,12 +189,14 @@ func testCustomerData(t *testing.T, _ *world, v *visitor) {
 	v.as("function_finance").Shows(msg("factimport.customers", "created", "0"))
 	for _, role := range customerDataRoles {
 		v.as(role)
-		v.get("/segments").Shows(msg("segments.example.service_due"), msg("segments.example.lease_ending"),
-			msg("segments.example.low_satisfaction"))
-		v.get("/segments/6").Shows(msg("segments.example.low_satisfaction"), msg("function.aftersales"), "Dominique Modèle")
-		desktest.Eventually(t, func() error { return shows(v.get("/campaigns/7"), msg("segments.outcome.customers")) })
+		list := v.get("/segments").Shows(msg("segments.example.low_satisfaction"))
+		v.get(list.Row(msg("function.aftersales"), msg("segments.example.low_satisfaction")).URL(`^/segments/\d+`)).
+			Shows("Dominique Modèle")
+		campaign := v.get(list.Row("Gold members").URL(`^/segments/\d+`)).Row("Tyre offer").URL(`^/campaigns/\d+`)
+		desktest.Eventually(t, func() error { return shows(v.get(campaign), msg("segments.outcome.customers")) })
 	}
 	v.as("administrator")
+	v.get("/segments").Shows(msg("segments.example.lease_ending"))
 	v.get("/segments/1").Shows(msg("segments.example.service_due"), msg("fact.field.customer")) // a vehicle from the log is due
 }
 

@@ -42,6 +42,10 @@ func (s *Service) Report(ctx context.Context, by authz.Principal, vin string, op
 		related = []string{"workshop"}
 	}
 	input, err := s.fetchProof(ctx, by, vin, related...)
+	if related != nil && logclient.IsForbidden(err) {
+		// Inspection bodies and insurers read disputes without the workshop history, which only warranty claims need.
+		input, err = s.fetchProof(ctx, by, vin)
+	}
 	if err != nil {
 		return nil, err
 	}
