@@ -1,6 +1,7 @@
 package app_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -25,7 +26,7 @@ func TestStaffSeeAndResendUndeliveredMail(t *testing.T) {
 	d := desktest.Start(t, func(cfg *app.Config) { cfg.SMTP = inbox.Config })
 	rita, client := d.Hire("Rita", authz.Reception), d.AddClient("Couriers")
 	invite := func(address string) bool {
-		invitation, err := d.Clients.Invite(t.Context(), rita.Principal, client, auth.Identity{Name: "Ines", Email: address},
+		invitation, err := d.Clients.Invite(t.Context(), rita.Principal, client, auth.Identity{Name: address, Email: address},
 			auth.Access{Role: authz.ClientAdministrator}, i18n.English)
 		desktest.Must(t, err)
 		return invitation.Mailed
@@ -51,6 +52,9 @@ func TestStaffSeeAndResendUndeliveredMail(t *testing.T) {
 		t.Error("an invitation is said to be mailed during an outage")
 	}
 	wantProblems("outside_refused", "undelivered")
+	if problems, _ := app.Problems(t.Context(), d.Config.Dir, key.Seed); !strings.Contains(problems[1].Error(), "messages: 3 (2 waiting") {
+		t.Errorf("the doctor reports %v, but the page lists three mails", problems[1])
+	}
 	w := httptest.NewRecorder()
 	monitor.New("desk", d.Status.Ready, d.Status).Metrics().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	for _, line := range []string{`mails{state="waiting"} 2`, `mails{state="rejected"} 1`, `outside_up{service="mail"} 0`} {
@@ -68,11 +72,43 @@ func TestStaffSeeAndResendUndeliveredMail(t *testing.T) {
 	rita.Post("/mail", test).Shows(msg("mail.test.sent"))
 	desktest.WaitForMail(t, inbox, msg("mail.test.body"))
 	inbox.Wait(t, "ines@couriers.example")
-	rita.Post("/mail", desktest.Set(nil, "do", "resend", "mail", rejected))
+	rita.Post("/mail", desktest.Set(nil, "do", "resend", "mail", rejected)).Shows(msg("mail.invitation.rejected"))
+	invite("unknown@couriers.example")
 	inbox.Wait(t, "unknown@couriers.example")
 	rita.WaitFor("/mail", msg("mail.none"))
 	rita.Post("/mail", desktest.Set(nil, "do", "discard", "mail", rejected)).Shows(msg("mail.too_late"))
 	wantProblems()
+}
+
+func TestUndeliveredMailEndsWithItsInvitation(t *testing.T) {
+	t.Parallel()
+	inbox := smtptest.Start(t)
+	d := desktest.Start(t, func(cfg *app.Config) { cfg.SMTP = inbox.Config })
+	rita, client := d.Hire("Rita", authz.Reception), d.AddClient("Couriers")
+	team := fmt.Sprintf("/clients/%d/team", client)
+	invite := func(name, address, reply string) {
+		inbox.Refuse(smtptest.Recipient, reply)
+		_, err := d.Clients.Invite(t.Context(), rita.Principal, client, auth.Identity{Name: name, Email: address},
+			auth.Access{Role: authz.ClientAdministrator}, i18n.English)
+		desktest.Must(t, err)
+		rita.WaitFor("/mail", reply)
+	}
+	invite("Ines", "typo@couriers.example", "550 5.1.1")
+	rita.Get("/mail").Shows(msg("mail.invitation.new")).Shows(msg("mail.invitation.rejected"))
+	rita.Get(team).WantStatus(http.StatusOK)
+
+	invite("Ines", "ines@couriers.example", "450 4.2.0")
+	rita.Get("/mail").Lacks("typo@")
+	rita.Get("/").Lacks(msg("mail.todo.abandoned", "count", "1"))
+	invite("Ines", "namesake@couriers.example", "452 4.2.2")
+	overview, err := d.PortalAuth.ForClient(rita.Principal, client).Overview(t.Context(), "", "")
+	if desktest.Must(t, err); len(overview.Invitations.Items) != 2 {
+		t.Fatalf("open invitations: %+v", overview.Invitations.Items)
+	}
+	for _, invitation := range overview.Invitations.Items {
+		rita.Post(team, desktest.Set(nil, "do", fmt.Sprint("revoke-", invitation.ID)))
+	}
+	rita.Get("/mail").Shows(msg("mail.none"))
 }
 
 func TestFailingServicesInABrowser_Long(t *testing.T) {

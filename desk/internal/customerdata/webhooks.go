@@ -115,9 +115,14 @@ func destinationRow(d webhooks.Destination) []ui.Cell {
 		topics = append(topics, topicLabel(topic))
 	}
 	state := ui.Cell{Tone: "good", Text: i18n.M("webhooks.idle")}
-	if d.Stopped {
+	switch {
+	case d.Stopped:
 		state = ui.Cell{Tone: "bad", Text: i18n.M("webhooks.stopped")}
-	} else if d.Pending {
+	case d.Outage.Failures > 0:
+		state = ui.Cell{Tone: "warn", Text: i18n.M("webhooks.paused", "time", d.Outage.RetryAt), Detail: i18n.Raw(d.Outage.Detail)}
+	case d.TrialFailure != "":
+		state = ui.Cell{Tone: "warn", Text: i18n.M("webhooks.trial_failed"), Detail: i18n.Raw(d.TrialFailure)}
+	case d.Pending:
 		state = ui.Cell{Tone: "none", Text: i18n.M("webhooks.pending")}
 	}
 	return []ui.Cell{{Text: destinationLabel(d)}, {Text: i18n.Value(topics)}, state}

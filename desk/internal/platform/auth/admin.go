@@ -105,21 +105,28 @@ func (a Admin) currency(ctx context.Context) string {
 func (a Admin) Invite(ctx context.Context, name string, access Access) (link string, err error) {
 	currency := a.currency(ctx)
 	err = a.update(ctx, func(tx *store.Tx) error {
-		link, err = a.InviteIn(tx, Identity{Name: name}, access, currency)
+		issued, err := a.InviteIn(tx, Identity{Name: name}, access, currency)
+		link = issued.Link
 		return err
 	})
 	return link, err
 }
 
+// Issued identifies a new invitation.
+type Issued struct {
+	ID   int64
+	Link string
+}
+
 // InviteIn is like Invite but runs in the caller's transaction. The e-mail address is optional. The currency
 // argument is used if the approval limit was entered without a currency.
-func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency string) (link string, err error) {
+func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency string) (Issued, error) {
 	if err := a.authorise(tx); err != nil {
-		return "", err
+		return Issued{}, err
 	}
 	roles, err := rolesOf(tx, a.client)
 	if err != nil {
-		return "", err
+		return Issued{}, err
 	}
 	id = id.normalised()
 	invited, errs := access.applyTo(authz.Principal{Name: id.Name, Client: a.client}, roles, currency, tx.Now())
@@ -133,13 +140,17 @@ func (a Admin) InviteIn(tx *store.Tx, id Identity, access Access, currency strin
 		errs["cars"] = i18n.M("auth.vehicles.required")
 	}
 	if len(errs) > 0 {
-		return "", errs
+		return Issued{}, errs
 	}
-	link, err = a.service.issue(tx, Invitation{Principal: invited, Email: id.Email, IssuedBy: a.principal.Account})
+	if err := revokeReplaced(tx, a.principal.Account, a.client, id); err != nil {
+		return Issued{}, err
+	}
+	link, err := a.service.issue(tx, Invitation{Principal: invited, Email: id.Email, IssuedBy: a.principal.Account})
 	if err != nil {
-		return "", err
+		return Issued{}, err
 	}
-	return link, recordEvent(tx, a.principal.Account, "account.invited", 0, invited.Role)
+	number, err := store.Value[int64](tx, `SELECT last_insert_rowid()`)
+	return Issued{ID: number, Link: link}, errors.Join(err, recordEvent(tx, a.principal.Account, "account.invited", 0, invited.Role))
 }
 
 // RevokeInvitation deletes an invitation. It fails if the invitation has been used in the meantime.

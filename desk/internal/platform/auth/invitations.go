@@ -86,6 +86,28 @@ func revokeIssued(tx *store.Tx, user User) error {
 		user.Account, user.Can(authz.ManageAccounts))
 }
 
+// deleteExpiredInvitations retains their undelivered mail, so that staff still learn that it never arrived. Deleting an
+// invitation for any other reason deletes its mail.
+func deleteExpiredInvitations(tx *store.Tx) error {
+	return errors.Join(
+		tx.Exec(`UPDATE mails SET invitation = NULL WHERE invitation IN (SELECT id FROM invitations WHERE expires_at < ?)`, tx.Now()),
+		tx.Exec(`DELETE FROM invitations WHERE expires_at < ?`, tx.Now()),
+	)
+}
+
+// revokeReplaced deletes the earlier invitations of the same person whose mail has not arrived. Two people may share a
+// name, so an invitation that is still on its way to another address remains.
+func revokeReplaced(tx *store.Tx, actor, client int64, person Identity) error {
+	revoked, err := tx.ExecCount(`DELETE FROM invitations WHERE client = ? AND lower(name) = lower(?) AND EXISTS (
+		SELECT 1 FROM mails WHERE invitation = invitations.id AND (state <> 'waiting' OR invitations.email = ?))`,
+		client, person.Name, person.Email)
+	if err != nil || revoked == 0 {
+		return err
+	}
+	tx.Purge()
+	return recordEvent(tx, actor, "account.invitation_revoked", 0, "")
+}
+
 // Join accepts an invitation with a password, and returns a session token. The one-time code shows that the user's
 // authenticator app has the invitation's secret. Invalid input is reported as form.Errors.
 func (s *Service) Join(ctx context.Context, code string, id Identity, password, oneTimeCode string) (string, error) {

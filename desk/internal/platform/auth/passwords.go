@@ -125,7 +125,7 @@ func (s *Service) ChangePassword(ctx context.Context, token, current, replacemen
 		return errors.Join(
 			tx.Exec(`UPDATE passwords SET hash = ? WHERE account = ?`, hash, user.Account),
 			clearFailures(tx, user.throttleKey()),
-			tx.Exec(`DELETE FROM password_resets WHERE account = ?`, user.Account),
+			endReset(tx, user.Account),
 			endOtherSessions(tx, user.Account, token),
 			recordEvent(tx, user.Account, "account.password_changed", 0, ""),
 		)

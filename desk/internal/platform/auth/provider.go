@@ -156,7 +156,8 @@ func (p *provider) authenticate(ctx context.Context, flow ssoFlow, callback url.
 	case failure == nil:
 		return claims, p.report(ctx, nil)
 	case errors.Is(failure, errSSOStale):
-		return claims, failure
+		p.logger.Warn("single sign-on failed", "issuer", p.cfg.Issuer, "err", failure)
+		return claims, errSSOStale
 	case isOutage(failure):
 		return claims, cmp.Or(p.report(ctx, failure), error(errSSOFailed))
 	}
@@ -201,7 +202,10 @@ func (p *provider) verify(ctx context.Context, flow ssoFlow, callback url.Values
 // requireRecent checks that the user authenticated during this flow, or just before it. It compares two of the
 // provider's own times, so that a difference between the clocks does not matter.
 func (p *provider) requireRecent(flow ssoFlow, issued time.Time, authTime float64) error {
-	const rounding = 2 * time.Second
+	const (
+		rounding = 2 * time.Second
+		maxSkew  = time.Minute // between the provider's own servers
+	)
 	now := p.db.Now()
 	if issued.IsZero() {
 		issued = now
@@ -211,8 +215,11 @@ func (p *provider) requireRecent(flow ssoFlow, issued time.Time, authTime float6
 	case authTime <= 0:
 		return fault.New("sso_token", "",
 			"the ID token has no auth_time: enable that claim at the provider, or see --oidc-trust-session")
+	case authTime > float64(issued.Add(maxSkew).Unix()):
+		return fault.New("sso_token", "", "the ID token's auth_time is later than its iat: check the provider's clock and that claim's unit")
 	case issued.Sub(time.Unix(int64(authTime), 0)) > now.Sub(flow.began)+maxSignInAge+rounding:
-		return errSSOStale
+		return fmt.Errorf("auth_time is %s before iat, so the provider did not ask for a new sign-in: %w",
+			issued.Sub(time.Unix(int64(authTime), 0)).Round(time.Second), errSSOStale)
 	}
 	return nil
 }

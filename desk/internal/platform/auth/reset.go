@@ -40,6 +40,9 @@ func (s *Service) RequestReset(ctx context.Context, email string, send ResetSend
 		if err != nil {
 			return err
 		}
+		if err := cancelResetMail(tx, account); err != nil {
+			return err
+		}
 		return send(tx, user, s.cfg.URL.String()+"/reset?code="+code)
 	})
 }
@@ -99,9 +102,19 @@ func (s *Service) ResetPassword(ctx context.Context, code, password, oneTimeCode
 		}
 		return user.Account, errors.Join(
 			err,
-			tx.Exec(`DELETE FROM password_resets WHERE account = ?`, user.Account),
+			endReset(tx, user.Account),
 			endSessions(tx, user.Account),
 			recordEvent(tx, user.Account, "account.password_changed", 0, ""),
 		)
 	})
+}
+
+// endReset invalidates an account's reset link.
+func endReset(tx *store.Tx, account int64) error {
+	return errors.Join(tx.Exec(`DELETE FROM password_resets WHERE account = ?`, account), cancelResetMail(tx, account))
+}
+
+// cancelResetMail deletes the undelivered mail with an account's reset link, which is its only mail without a notification.
+func cancelResetMail(tx *store.Tx, account int64) error {
+	return tx.Exec(`DELETE FROM mails WHERE account = ? AND notification IS NULL`, account)
 }

@@ -57,7 +57,7 @@ func (s *Service) startSession(tx *store.Tx, account int64) (token string, err e
 	token = newToken()
 	return token, errors.Join(
 		tx.Exec(`DELETE FROM sessions WHERE active_at < ?`, tx.Now().Add(-draftGrace)),
-		tx.Exec(`DELETE FROM invitations WHERE expires_at < ?`, tx.Now()),
+		deleteExpiredInvitations(tx),
 		ImportSession(tx, digest(token), account, tx.Now(), tx.Now()),
 		clearFailures(tx, user.throttleKey()),
 		recordEvent(tx, account, "account.signed_in", 0, ""),

@@ -101,6 +101,9 @@ func TestSSORequiresARecentSignIn(t *testing.T) {
 	f.wantOutage("")
 	f.wantError("no auth_time", f.try(SSORequest{}, missing), errSSOFailed)
 	f.wantOutage("sso_token")
+	for _, future := range []float64{float64(time.Now().Add(time.Hour).Unix()), 1e30} {
+		f.wantError("future sign-in", f.try(SSORequest{}, ssotest.Claims{"sub": "1", "auth_time": future}), errSSOFailed)
+	}
 	slow := time.Now().Add(-20 * time.Minute).Unix()
 	f.must(f.try(SSORequest{}, ssotest.Claims{"sub": "1", "iat": slow, "auth_time": slow}))
 	f.wantOutage("")

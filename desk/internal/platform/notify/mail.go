@@ -25,6 +25,7 @@ const (
 type Mail struct {
 	Client     int64 // erasing this client cancels the mail; optional
 	Account    int64 // closing or resetting this account cancels the mail; optional
+	Invitation int64 // revoking, replacing or using this invitation cancels the mail; optional
 	To         string
 	Language   i18n.Language
 	Subject    i18n.Message
@@ -64,9 +65,9 @@ func (s *Service) Send(tx *store.Tx, m Mail) error {
 		uselessAt = tx.Now().Add(m.ValidFor).UnixMilli()
 	}
 	tx.AfterCommit(s.wake)
-	return tx.Exec(`INSERT INTO mails (id, customer, account, notification, created_at, content, give_up_at, useless_at)
-		VALUES (?, nullif(?, 0), ?, nullif(?, 0), ?, ?, ?, nullif(?, 0))`,
-		rand.Text(), m.Client, m.Account, m.notification, tx.Now(), store.JSON(&content), giveUpAt, uselessAt)
+	return tx.Exec(`INSERT INTO mails (id, customer, account, notification, invitation, created_at, content, give_up_at, useless_at)
+		VALUES (?, nullif(?, 0), ?, nullif(?, 0), nullif(?, 0), ?, ?, ?, nullif(?, 0))`,
+		rand.Text(), m.Client, m.Account, m.notification, m.Invitation, tx.Now(), store.JSON(&content), giveUpAt, uselessAt)
 }
 
 // Delivering reports whether a mail that is queued now is likely to be sent promptly.

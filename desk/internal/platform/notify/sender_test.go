@@ -180,7 +180,8 @@ func TestXOAUTH2(t *testing.T) {
 			f.pass(time.Hour)
 			f.wantMails("recalled", 1)
 			signIn := func(token string) string { return "user=desk@garage.example\x01auth=Bearer " + token + "\x01\x01" }
-			if got := f.smtp.SignIns(); !slices.Equal(got, []string{signIn("token1"), signIn("token1"), signIn("token2")}) {
+			want := []string{signIn("token1"), signIn("token1"), signIn("token2"), signIn("token3")} // token2 is the immediate retry
+			if got := f.smtp.SignIns(); !slices.Equal(got, want) {
 				t.Errorf("sign-ins: %q", got)
 			}
 			if hello := f.smtp.Wait(t, "recalled").Hello; hello != "out.garage.example" {

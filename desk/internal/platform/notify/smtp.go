@@ -167,26 +167,39 @@ func (s *SMTP) compose(id string, to *mail.Address, content storedMail) *gomail.
 	return message
 }
 
-// converse signs in, names the sender, and passes the connection to a function. Unless utf8 is set, it does not request
-// SMTPUTF8, because the server could then not relay the message to servers that lack it.
-func (s *SMTP) converse(ctx context.Context, utf8 bool, use func(*smtp.Client) error) error {
+// signIn connects and authenticates. It forgets an access token that the server refuses.
+func (s *SMTP) signIn(ctx context.Context) (*smtp.Client, error) {
 	options := slices.Clone(s.options)
 	if s.tokens != nil {
 		token, err := s.tokens.get(ctx)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		options = append(options, gomail.WithPassword(token))
 	}
 	dialer, err := gomail.NewClient(s.host, options...)
 	if err != nil {
-		return classify(stepSignIn, err)
+		return nil, classify(stepSignIn, err)
 	}
 	connection, err := dialer.DialToSMTPClientWithContext(ctx)
 	if err != nil {
 		if err = classify(stepSignIn, err); s.tokens != nil && fault.Code(err) == "outside_credentials" {
 			s.tokens.current = nil
 		}
+		return nil, err
+	}
+	return connection, nil
+}
+
+// converse signs in, names the sender, and passes the connection to a function. Unless utf8 is set, it does not request
+// SMTPUTF8, because the server could then not relay the message to servers that lack it.
+func (s *SMTP) converse(ctx context.Context, utf8 bool, use func(*smtp.Client) error) error {
+	cachedToken := s.tokens != nil && s.tokens.current.Valid()
+	connection, err := s.signIn(ctx)
+	if cachedToken && fault.Code(err) == "outside_credentials" {
+		connection, err = s.signIn(ctx) // the provider may have revoked only that token
+	}
+	if err != nil {
 		return err
 	}
 	defer connection.Close()

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -29,6 +30,8 @@ const (
 var (
 	errNoServer = i18n.NewError("field", i18n.M("mail.off"))
 	errTooLate  = i18n.NewError("field", i18n.M("mail.too_late"))
+
+	errInvitationRejected = i18n.NewError("field", i18n.M("mail.invitation.rejected"))
 )
 
 // Undelivered describes a mail for staff. It omits the body, which may contain a link to the recipient's account.
@@ -42,7 +45,11 @@ type Undelivered struct {
 	NextAttempt time.Time // zero unless the mail is waiting for a later attempt
 	Reply       string    // status codes of the latest refusal, if any
 	TooLate     bool      // the mail can no longer be sent
+	Invitation  bool      // the mail holds an invitation's secret, so its address never changes
 }
+
+// NeedsNewInvitation reports whether the mail is an invitation whose address was rejected.
+func (m Undelivered) NeedsNewInvitation() bool { return m.Invitation && m.State == Rejected }
 
 // Outbox is a page of undelivered mail, newest first.
 type Outbox struct {
@@ -62,7 +69,8 @@ func (s *Service) Outbox(ctx context.Context, by authz.Principal, after string) 
 		scan := func(row store.Row) (m Undelivered, err error) {
 			var content storedMail
 			var uselessAt time.Time
-			err = row.Scan(&m.ID, &m.Client, store.JSON(&content), &m.Queued, &m.State, &m.NextAttempt, &m.Reply, &uselessAt)
+			err = row.Scan(&m.ID, &m.Client, store.JSON(&content), &m.Queued, &m.State, &m.NextAttempt, &m.Reply, &uselessAt,
+				&m.Invitation)
 			m.To, m.Subject, m.TooLate = content.To, content.Subject, !uselessAt.IsZero() && !uselessAt.After(tx.Now())
 			if m.NextAttempt.Before(outbox.Outage.RetryAt) {
 				m.NextAttempt = outbox.Outage.RetryAt
@@ -73,8 +81,8 @@ func (s *Service) Outbox(ctx context.Context, by authz.Principal, after string) 
 			return m, err
 		}
 		outbox.Page, err = store.List(tx, scan, store.Query{
-			Select: "id, coalesce(customer, 0), content, created_at, state, run_at, reply, useless_at", From: "mails",
-			Where: "true", Key: []string{"created_at", "id"}, Descending: true, After: after,
+			Select: "id, coalesce(customer, 0), content, created_at, state, run_at, reply, useless_at, invitation IS NOT NULL",
+			From:   "mails", Where: "true", Key: []string{"created_at", "id"}, Descending: true, After: after,
 		})
 		return outbox, err
 	})
@@ -108,11 +116,17 @@ func (s *Service) Summary(ctx context.Context, by authz.Principal) (counts Count
 }
 
 // Resend makes a mail due immediately, and renews its three days. An empty ID selects every mail that its recipient
-// has not rejected. A user's mail goes to the account's current address.
+// has not rejected. A user's mail goes to the account's current address, but an invitation only to the address
+// that was chosen for it.
 func (s *Service) Resend(ctx context.Context, by authz.Principal, id string) error {
 	return s.manage(ctx, by, "mail.resent", func(tx *store.Tx) error {
 		if !s.CanMail() {
 			return errNoServer
+		}
+		rejectedInvitation, err := store.Value[bool](tx,
+			`SELECT EXISTS (SELECT 1 FROM mails WHERE id = ? AND state = 'rejected' AND invitation IS NOT NULL)`, id)
+		if err != nil || rejectedInvitation {
+			return cmp.Or(err, error(errInvitationRejected))
 		}
 		changed, err := tx.ExecCount(`UPDATE mails SET state = 'waiting', attempts = 0, run_at = 0,
 				give_up_at = min(?3, coalesce(useless_at, ?3)),

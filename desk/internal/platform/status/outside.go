@@ -41,8 +41,10 @@ func (o Outside) Problems() (problems []error) {
 		problems = append(problems, fault.New(outage.Code, string(outage.Service), what).
 			WithHint("see docs/guides/operator/desk-operations.md, Outside services"))
 	}
-	if count := o.Mail.Abandoned(); count > 0 {
-		problems = append(problems, fault.New("undelivered", "mail", fmt.Sprintf("undelivered messages: %d", count)).
+	if abandoned := o.Mail.Abandoned(); abandoned > 0 {
+		what := fmt.Sprintf("undelivered messages: %d (%d waiting, %d rejected, %d expired)",
+			abandoned+o.Mail.Waiting, o.Mail.Waiting, o.Mail.Rejected, o.Mail.Expired)
+		problems = append(problems, fault.New("undelivered", "mail", what).
 			WithHint("send them again or discard them on the desk's page /mail"))
 	}
 	if o.FailedWebhooks > 0 {

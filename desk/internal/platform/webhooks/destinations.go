@@ -31,15 +31,18 @@ type Destination struct {
 	Stopped bool // the destination responded with 410 Gone; its messages wait until Retry is called
 	Pending bool // at least one message has not been delivered
 
+	TrialFailure string         // why the latest test event failed, unless an event has been accepted since
+	Outage       outside.Outage // set only by Service.Destinations
+
 	formID string
 	sealed []byte // the signing secret
 }
 
-const selectDestinations = `SELECT id, url, topics, stopped, form_id, secret,
+const selectDestinations = `SELECT id, url, topics, stopped, trial_failure, form_id, secret,
 	EXISTS (SELECT 1 FROM webhook_messages WHERE destination = d.id) FROM webhook_destinations d `
 
 func scanDestination(row store.Row) (d Destination, err error) {
-	err = row.Scan(&d.ID, &d.URL, store.JSON(&d.Topics), &d.Stopped, &d.formID, &d.sealed, &d.Pending)
+	err = row.Scan(&d.ID, &d.URL, store.JSON(&d.Topics), &d.Stopped, &d.TrialFailure, &d.formID, &d.sealed, &d.Pending)
 	return d, err
 }
 
@@ -75,7 +78,19 @@ func (s *Service) Destinations(ctx context.Context, by authz.Principal) ([]Desti
 	if err := by.Require(authz.ManageFlows); err != nil {
 		return nil, err
 	}
-	return store.Read(ctx, s.cfg.DB, allDestinations)
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) ([]Destination, error) {
+		destinations, err := allDestinations(tx)
+		for i := 0; i < len(destinations) && err == nil; i++ {
+			destinations[i].Outage, err = outside.OutageOf(tx, outside.Webhook(destinations[i].ID))
+		}
+		return destinations, err
+	})
+}
+
+// forgetFailures records that a destination has accepted an event.
+func forgetFailures(tx *store.Tx, id int64) error {
+	return errors.Join(outside.Forget(tx, outside.Webhook(id)),
+		tx.Exec(`UPDATE webhook_destinations SET trial_failure = '' WHERE id = ? AND trial_failure <> ''`, id))
 }
 
 // Add stores a destination once per form ID, and returns its ID and signing secret.

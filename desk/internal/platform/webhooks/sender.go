@@ -161,7 +161,7 @@ func (s *Service) attempt(ctx context.Context, d Destination, m Message) (status
 			}
 		}
 		if status != 0 {
-			err = outside.Forget(tx, outside.Webhook(d.ID))
+			err = forgetFailures(tx, d.ID)
 		}
 		return errors.Join(err, tx.Exec(`DELETE FROM webhook_messages WHERE id = ?`, m.row))
 	})

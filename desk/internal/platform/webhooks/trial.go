@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/outside"
@@ -31,15 +32,17 @@ func (s *Service) Try(ctx context.Context, by authz.Principal, id int64) (trial 
 	if err != nil {
 		return trial, err
 	}
-	if !s.cfg.Allow.allowsURL(destination.URL) {
-		return Trial{errUnlisted}, nil
+	trial.Failure = errUnlisted
+	if s.cfg.Allow.allowsURL(destination.URL) {
+		_, _, trial.Failure = s.post(ctx, destination.URL, secret, Event{
+			ID: rand.Text(), Type: "milepost.test", Subject: string(outside.Webhook(id)), Time: s.cfg.DB.Now().UTC(),
+			Data: json.RawMessage(`{}`),
+		})
 	}
-	service := outside.Webhook(id)
-	_, _, trial.Failure = s.post(ctx, destination.URL, secret, Event{
-		ID: rand.Text(), Type: "milepost.test", Subject: string(service), Time: s.cfg.DB.Now().UTC(), Data: json.RawMessage(`{}`),
+	return trial, s.cfg.DB.Update(ctx, func(tx *store.Tx) error {
+		if trial.Failure == nil {
+			return forgetFailures(tx, id)
+		}
+		return tx.Exec(`UPDATE webhook_destinations SET trial_failure = ? WHERE id = ?`, fmt.Sprintf("%.200s", trial.Failure), id)
 	})
-	if trial.Failure != nil {
-		return trial, nil
-	}
-	return trial, s.cfg.DB.Update(ctx, func(tx *store.Tx) error { return outside.Forget(tx, service) })
 }

@@ -140,6 +140,12 @@ func TestFailingDestinationIsLeftAlone(t *testing.T) {
 	for range 3 {
 		storetest.Update(t, db, change.Publish)
 	}
+	administrator := authz.Principal{Account: 1, Role: authz.Administrator}
+	listed := func() Destination {
+		destinations, err := s.Destinations(t.Context(), administrator)
+		must(t, err)
+		return destinations[0]
+	}
 	for i, step := range []struct {
 		wait             time.Duration
 		status, requests int64
@@ -155,6 +161,16 @@ func TestFailingDestinationIsLeftAlone(t *testing.T) {
 		must(t, s.drain(t.Context(), storetest.Read(t, db, allDestinations)[0]))
 		if sent, outages := requests.Swap(0), storetest.Read(t, db, outside.Outages); sent != step.requests || len(outages) != step.outages {
 			t.Errorf("step %d: %d requests, outages %+v", i, sent, outages)
+		}
+		if shown := listed().Outage; shown.Failures != step.outages {
+			t.Errorf("step %d: the destination has the outage %+v", i, shown)
+		}
+	}
+	for _, response := range []int64{http.StatusForbidden, http.StatusOK} {
+		status.Store(response)
+		_, err := s.Try(t.Context(), administrator, listed().ID)
+		if must(t, err); (listed().TrialFailure == "") != (response == http.StatusOK) {
+			t.Errorf("after a trial with status %d: %q", response, listed().TrialFailure)
 		}
 	}
 }

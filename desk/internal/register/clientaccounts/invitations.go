@@ -35,21 +35,21 @@ func (s *Service) inviter(ctx context.Context, by authz.Principal, language i18n
 
 func (i inviter) invite(tx *store.Tx, id int64, person auth.Identity, access auth.Access) (Invitation, error) {
 	s := i.service
-	link, err := s.Auth.ForClient(i.by, id).InviteIn(tx, person, access, i18n.CurrencyOf(i.host.Country))
+	issued, err := s.Auth.ForClient(i.by, id).InviteIn(tx, person, access, i18n.CurrencyOf(i.host.Country))
 	if err != nil {
 		return Invitation{}, err
 	}
 	err = s.Notify.Send(tx, notify.Mail{
-		Client: id, To: person.Email, Language: i.language,
+		Client: id, Invitation: issued.ID, To: person.Email, Language: i.language,
 		Subject:    i18n.M("invitation.subject", "host", i.host.LegalName),
-		Paragraphs: []i18n.Message{i18n.M("invitation.body", "host", i.host.LegalName), i18n.Raw(link)},
+		Paragraphs: []i18n.Message{i18n.M("invitation.body", "host", i.host.LegalName), i18n.Raw(issued.Link)},
 		ValidFor:   auth.InvitationLifetime,
 	})
 	if err != nil {
 		return Invitation{}, err
 	}
 	delivering, err := s.Notify.Delivering(tx)
-	return Invitation{Name: person.Name, Link: link, Mailed: delivering && person.Email != ""}, err
+	return Invitation{Name: person.Name, Link: issued.Link, Mailed: delivering && person.Email != ""}, err
 }
 
 // maxOpenInvitations limits each client's unused invitations, so that a client cannot use them to send spam.
