@@ -71,7 +71,8 @@ func (n *Node) endpoints() []api.Endpoint {
 			Pattern: "GET /v1/cosignatures", Who: api.Nodes, Serve: n.getCosignatures,
 			Query: []api.Parameter{{Name: "have", Says: "size and number of cosignatures of the caller's newest checkpoint"}},
 			Gives: []any{attest.Report{}},
-			Says:  "Returns the latest checkpoints that outside witnesses cosigned, and when each witness may next be asked.",
+			Says: "Returns the latest checkpoints that outside witnesses cosigned, when each witness may next be asked, " +
+				"and its latest failure.",
 		},
 		{
 			Pattern: "GET /v1/submission", Who: api.Members, Serve: n.getSubmission,

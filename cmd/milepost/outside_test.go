@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -88,7 +89,8 @@ func TestOutsideCommands(t *testing.T) {
 
 	nodetest.Eventually(t, "the doctor's warning", func() bool {
 		output, _ := run("doctor")
-		return strings.Contains(output, "witness notary.example: the response has HTTP status 400 [outside_refused]")
+		return strings.Contains(output, "witness notary.example: the response has HTTP status 400; next attempt at") &&
+			strings.Contains(output, "Z [outside_refused]")
 	})
 
 	// A witness that knows the nodes' log keys works, and continues to work once it has the submission key instead.
@@ -96,7 +98,10 @@ func TestOutsideCommands(t *testing.T) {
 	for _, match := range regexp.MustCompile(`(?m)^key (\S+)$`).FindAllStringSubmatch(want("outside keys", 0, "Created"), -1) {
 		keys = append(keys, match[1])
 	}
-	want("outside list-entry --every 1m https://board.example", 0, "vkey "+keys[0]+"\nqpd 1440\ncontact https://board.example\n")
+	want("outside list-entry --every 1m https://board.example", 0, "vkey "+keys[0]+"\nqpd 1440\ncontact https://board.example\n",
+		"does not list this key yet")
+	earlier := witnesstest.Start(t, "earlier.example", 500*time.Millisecond, keys...)
+	want("outside add-witness -o unused.proposal "+earlier.Key.VKey()+" "+earlier.URL, 0)
 	strict := witnesstest.Start(t, "strict.example", 0, keys[1:]...)
 	wantWitnessed := func() {
 		nodetest.Eventually(t, "a witnessed file", func() bool {
@@ -120,6 +125,14 @@ func TestOutsideCommands(t *testing.T) {
 		t.Errorf("a node's key is still offered to witnesses:\n%s", output)
 	}
 	want("monitor --once --state monitor --policy trust.policy", 0, "strict.example")
+
+	// A witness that has cosigned a smaller tree must still prove its key, and no witness may be ahead of the log.
+	want("outside add-witness --every 1s "+witness.VKey()+" "+earlier.URL, 2, "Trying again", "[cosignature]")
+	ahead := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "99999", http.StatusConflict)
+	}))
+	defer ahead.Close()
+	want("outside add-witness --every 1s "+witness.VKey()+" "+ahead.URL, 2, "tree size 99999, but", "[witness_conflict]")
 
 	decide("outside retire-authority tsa.example", "4.proposal", "(retired)")
 	want("prove "+vin+" -o car.mileproof", 0)

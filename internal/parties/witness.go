@@ -61,11 +61,14 @@ func (c *Client) Submit(ctx context.Context, prefix string, key certs.Verifier, 
 		}
 		return Cosignature(note, key)
 	case r.status == http.StatusConflict && notSize == nil && size != s.Old:
-		return certs.Sig{}, SizeError{size}
+		return certs.Sig{}, r.withRetryAfter(SizeError{size})
 	case r.status == http.StatusConflict, r.status == http.StatusUnprocessableEntity:
 		return certs.Sig{}, r.withRetryAfter(
 			fault.New("witness_conflict", "", "the witness reports that it signed a conflicting checkpoint"))
-	case r.status == http.StatusForbidden, r.status == http.StatusNotFound:
+	case r.status == http.StatusNotFound:
+		return certs.Sig{}, r.withRetryAfter(fault.New("witness_keys", "",
+			"the response has HTTP status 404: check the URL, and that the witness knows this log"))
+	case r.status == http.StatusForbidden:
 		return certs.Sig{}, r.withRetryAfter(
 			fault.New("witness_keys", "", "the witness does not know this log, or the key that signed the submission"))
 	}

@@ -27,12 +27,14 @@ type Report struct {
 	Witnesses   map[string]WitnessReport `json:"witnesses"` // by the name in the policy
 }
 
-// WitnessReport tells a peer when a witness may next be asked.
+// WitnessReport tells a peer when a witness may next be asked, and why its latest request failed.
 type WitnessReport struct {
 	Size    uint64 `json:"size"`
 	Wait    int64  `json:"wait"` // milliseconds
 	Busy    bool   `json:"busy"`
 	Lagging bool   `json:"lagging"`
+
+	Failure Failure `json:"failure,omitzero"`
 }
 
 func (r WitnessReport) wait() time.Duration {
@@ -53,7 +55,9 @@ func (a *Attester) Report(have string) Report {
 	for _, witness := range listed.witnesses {
 		state := w.state(witness)
 		wait := time.Until(state.notBefore) + time.Millisecond // rounded up
-		report.Witnesses[witness.Name] = WitnessReport{state.size, max(wait.Milliseconds(), 0), state.busy, state.lagging}
+		report.Witnesses[witness.Name] = WitnessReport{
+			Size: state.size, Wait: max(wait.Milliseconds(), 0), Busy: state.busy, Lagging: state.lagging, Failure: state.failure,
+		}
 	}
 	if have != w.version() {
 		for _, r := range w.rounds {
@@ -115,6 +119,7 @@ func (w *witnesses) merge(cfg Config, listed *roster, report Report, apply func(
 				if reported.Size > newest {
 					reported.Size = 0
 				}
+				reported.Failure = reported.Failure.limited()
 				apply(w.state(witness), reported)
 			}
 		}
@@ -168,6 +173,6 @@ func (f *follower) receive(listed *roster, data []byte, err error) {
 	f.witnesses.update(func() { f.witnesses.cutOff = err != nil })
 	f.behind = !f.witnesses.merge(f.cfg, listed, report, func(state *witnessState, reported WitnessReport) {
 		state.size, state.busy, state.lagging = reported.Size, reported.Busy, reported.Lagging
-		state.notBefore = time.Now().Add(reported.wait())
+		state.notBefore, state.failure = time.Now().Add(reported.wait()), reported.Failure
 	})
 }

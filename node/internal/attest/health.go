@@ -31,17 +31,33 @@ type health struct {
 
 type party struct{ kind, name string }
 
-// report records the outcome of a call. It writes to the diagnostic log only when the outcome changes.
+// report records the outcome of a call.
 func (h *health) report(kind, name string, err error) {
 	if h.cfg.Life.Stopping() {
 		return // the shutdown may have interrupted the call
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if err != nil {
+		h.cfg.Metrics.OutsideFailures.WithLabelValues(kind, name, fault.Code(err)).Inc()
+	}
+	h.set(kind, name, err)
+}
+
+// inherit records the outcome of a call that another machine made, without counting it.
+func (h *health) inherit(kind, name string, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err != nil || h.failures[party{kind, name}] != nil {
+		h.set(kind, name, err)
+	}
+}
+
+// set stores an outcome, and writes to the diagnostic log if it has changed. The caller holds mu.
+func (h *health) set(kind, name string, err error) {
 	up := 1.0
 	if err != nil {
 		up = 0
-		h.cfg.Metrics.OutsideFailures.WithLabelValues(kind, name, fault.Code(err)).Inc()
 	}
 	h.cfg.Metrics.OutsideUp.WithLabelValues(kind, name).Set(up)
 	switch previous := h.failures[party{kind, name}]; {
@@ -91,11 +107,16 @@ func (a *Attester) Warnings() (warnings []error) {
 				WithHint("add the next certificate under a new name, then retire this one"))
 		}
 	}
+	attempts := a.witnesses.nextAttempts(a.roster())
 	a.health.mu.Lock()
 	defer a.health.mu.Unlock()
 	for p, err := range a.health.failures {
 		if err != nil {
-			warnings = append(warnings, fault.New(fault.Code(err), p.kind+" "+p.name, fmt.Sprintf("%.300s", err)).
+			what := fmt.Sprintf("%.300s", err)
+			if next := attempts[p.name]; p.kind == kindWitness && next.After(time.Now()) {
+				what += "; next attempt at " + next.UTC().Format(time.RFC3339)
+			}
+			warnings = append(warnings, fault.New(fault.Code(err), p.kind+" "+p.name, what).
 				WithHint("see docs/guides/operator/witnesses.md, Failures"))
 		}
 	}

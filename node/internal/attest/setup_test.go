@@ -1,6 +1,7 @@
 package attest_test
 
 import (
+	"cmp"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -28,8 +29,9 @@ type testLog struct {
 	t      *testing.T
 	author *nodetest.Harness // only signs records
 	policy *verify.Policy
-	skew   atomic.Int64 // offset of the log's clock, in nanoseconds
-	entry  uint64       // index of the latest ledger entry
+	next   atomic.Pointer[verify.Policy] // replaces policy for the Attester, once set
+	skew   atomic.Int64                  // offset of the log's clock, in nanoseconds
+	entry  uint64                        // index of the latest ledger entry
 }
 
 var vin = nodetest.VIN(1)
@@ -47,7 +49,7 @@ func newLog(t *testing.T, lines string) *testLog {
 	l.policy, err = verify.ParsePolicy([]byte(l.Registry.Policy().Text() + lines))
 	must(t, err)
 	l.Attester = attest.New(attest.Config{
-		Origin: l.Origin, Policy: func() *verify.Policy { return l.policy }, Heads: l.Heads, Peers: l.Peers,
+		Origin: l.Origin, Policy: func() *verify.Policy { return cmp.Or(l.next.Load(), l.policy) }, Heads: l.Heads, Peers: l.Peers,
 		Life: l.Life, Metrics: l.Metrics, Log: l.Log, Now: l.now, Leads: fixture.Raft{}.Leads, Term: fixture.Raft{}.Term,
 	})
 	return l

@@ -48,10 +48,12 @@ func (s *submitter) step(ctx context.Context, listed *roster) time.Duration {
 		}
 		s.health.retain(kindWitness, names)
 		s.health.retain(kindKey, nil)
+		s.showFailures(listed)
 	}
 	if term := s.cfg.Term(); term != s.term {
 		s.term = term
 		s.takeOver(listed)
+		s.showFailures(listed)
 	}
 	due, pause := s.due(listed)
 	if len(due) == 0 {
@@ -77,6 +79,15 @@ func (s *submitter) step(ctx context.Context, listed *roster) time.Duration {
 	return tickEvery
 }
 
+// showFailures reports the outcomes that this node did not observe: a previous leader's failures, and their end by a trial.
+func (s *submitter) showFailures(listed *roster) {
+	s.witnesses.mu.Lock()
+	defer s.witnesses.mu.Unlock()
+	for _, witness := range listed.witnesses {
+		s.health.inherit(kindWitness, witness.Name, s.witnesses.state(witness).failure.err())
+	}
+}
+
 // takeOver learns from the peers when each witness was last asked. If any peer does not respond, it may be the previous
 // leader, so the witnesses get a whole interval of rest.
 func (s *submitter) takeOver(listed *roster) {
@@ -100,6 +111,9 @@ func (s *submitter) takeOver(listed *roster) {
 			// A dishonest peer can cost at most one interval.
 			state.postpone(time.Now().Add(min(reported.wait(), listed.interval)))
 			state.size = max(state.size, reported.Size)
+			if !state.failure.failed() && reported.Wait > 0 {
+				state.failure = reported.Failure
+			}
 		})
 	}
 }
@@ -119,7 +133,7 @@ func (s *submitter) due(listed *roster) (due []verify.Witness, pause time.Durati
 		case wait > 0:
 			return nil, min(wait, tickEvery)
 		case state.size > published: // another node has submitted a checkpoint that this node is about to publish
-		case w.newest().size < published || !w.newest().has(witness):
+		case w.newest().size < published || !w.newest().has(witness) || state.failure.failed():
 			due = append(due, witness)
 		}
 	}
@@ -173,9 +187,9 @@ func (s *submitter) start(listed *roster, witness verify.Witness, r round, head 
 				pause = backoff.Policy{First: pause, Max: max(pause, maxPause)}.Pause(state.failures, err)
 			}
 			state.postpone(time.Now().Add(pause))
-			state.busy, state.lagging = false, err != nil || !prompt
+			state.busy, state.lagging, state.failure = false, err != nil || !prompt, failureOf(err)
+			s.health.report(kindWitness, witness.Name, err)
 		})
-		s.health.report(kindWitness, witness.Name, err)
 		w.wake()
 	})
 }
@@ -199,6 +213,8 @@ func (s *submitter) conclude(state *witnessState, submitted uint64, err error) e
 	case state.ahead > 0 && wasAhead > newest && s.cfg.Leads():
 		return fault.New("witness_conflict", "",
 			fmt.Sprintf("the witness reports tree size %d, but the log has only %d leaves", other.Size, newest))
+	case state.failure.Code == "witness_conflict":
+		return state.failure.err() // a reported size does not show that the conflict has ended
 	case state.lostRaces >= maxLostRaces:
 		return fault.New("outside_refused", "", "another party keeps submitting this log's checkpoints first")
 	}

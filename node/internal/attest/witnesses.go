@@ -35,6 +35,8 @@ type witnessState struct {
 	notBefore time.Time // earliest time of the next request
 	busy      bool      // a request is in progress
 	lagging   bool      // the latest request failed or was slow, so nothing waits for this witness
+	failure   Failure   // outcome of the latest request, which an earlier leader may have made
+	tried     time.Time // time of the latest trial that a policy has listed
 
 	// The remaining fields are used only on the leader.
 	failures  int    // consecutive
@@ -107,8 +109,13 @@ func (w *witnesses) adopt(listed *roster, newest uint64) {
 	}
 	w.policy, w.rounds = listed.policy, nil
 	for _, witness := range listed.witnesses {
-		if trial, tried := listed.trials[witness.Name]; tried && trial.Size <= newest {
-			state := w.state(witness)
+		trial, tried := listed.trials[witness.Name]
+		state := w.state(witness)
+		if tried && !trial.Time.Equal(state.tried) {
+			state.tried = trial.Time
+			state.resume(time.Now().Add(listed.interval))
+		}
+		if tried && trial.Size <= newest {
 			state.size = max(state.size, trial.Size)
 			state.postpone(time.Now().Add(min(time.Until(trial.Time), 0) + listed.interval))
 		}
@@ -153,6 +160,25 @@ func (s *witnessState) postpone(until time.Time) {
 	if until.After(s.notBefore) {
 		s.notBefore = until
 	}
+}
+
+// resume forgets the failures, and permits a request at the given time at the latest.
+func (s *witnessState) resume(latest time.Time) {
+	s.failure, s.failures, s.lostRaces, s.ahead, s.lagging = Failure{}, 0, 0, 0, false
+	if s.notBefore.After(latest) {
+		s.notBefore = latest
+	}
+}
+
+// nextAttempts returns the earliest time of the next request to each witness, by name.
+func (w *witnesses) nextAttempts(listed *roster) map[string]time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	attempts := map[string]time.Time{}
+	for _, witness := range listed.witnesses {
+		attempts[witness.Name] = w.state(witness).notBefore
+	}
+	return attempts
 }
 
 // await returns the usable round with the most cosignatures, which may be the zero value. It waits for at most one

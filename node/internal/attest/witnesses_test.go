@@ -14,8 +14,10 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/internal/stamp"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
+	"github.com/milepost-log/milepost/internal/witnessing"
 	"github.com/milepost-log/milepost/node/heads"
 	"github.com/milepost-log/milepost/node/internal/attest"
 	"github.com/milepost-log/milepost/verify"
@@ -36,9 +38,7 @@ func witnessedLog(t *testing.T, respond respondFunc) (*testLog, certs.Signer) {
 
 func (l *testLog) submitEvery(interval time.Duration) {
 	l.SetInterval(interval)
-	var running sync.WaitGroup
-	running.Go(func() { l.RunWitnesses(l.t.Context()) })
-	l.t.Cleanup(running.Wait)
+	l.lead()
 }
 
 func newWitnessedLog(t *testing.T, respond respondFunc) (*testLog, certs.Signer) {
@@ -126,6 +126,63 @@ func TestRetryAfterIsHonoured(t *testing.T) {
 	}
 	if wait := l.Report("").Witnesses["notary"].Wait; requests.Load() != 1 || wait < 540_000 {
 		t.Errorf("%d requests, and the next in %d ms", requests.Load(), wait)
+	}
+}
+
+// follow gives the node a leader's report about its witness.
+func (l *testLog) follow(witness attest.WitnessReport) {
+	report, err := json.Marshal(attest.Report{Witnesses: map[string]attest.WitnessReport{"notary": witness}})
+	must(l.t, err)
+	l.Follow(report)
+}
+
+func (l *testLog) lead() {
+	var running sync.WaitGroup
+	running.Go(func() { l.RunWitnesses(l.t.Context()) })
+	l.t.Cleanup(running.Wait)
+}
+
+func TestNewLeaderReportsAPauseUntilANewTrial(t *testing.T) {
+	t.Parallel()
+	l, _ := newWitnessedLog(t, honest)
+	l.grow(1)
+	hostile := attest.Failure{Code: "made_up", Message: "status 429\x1b\n" + strings.Repeat("x", 5000)}
+	l.follow(attest.WitnessReport{Wait: 600_000, Lagging: true, Failure: hostile})
+	l.lead()
+	nodetest.Eventually(t, "the previous leader's failure", func() bool { return len(l.Warnings()) == 1 })
+	warning := l.Warnings()[0]
+	if text := warning.Error(); fault.Code(warning) != "outside_refused" || len(text) > 400 ||
+		!strings.Contains(text, "status 429  x") || !strings.Contains(text, "next attempt at") {
+		t.Errorf("warning %q [%s]", text, fault.Code(warning))
+	}
+	if passed := l.Report("").Witnesses["notary"]; passed.Failure.Code != "outside_refused" || passed.Wait < 540_000 {
+		t.Errorf("the followers get %+v", passed)
+	}
+
+	trial := witnessing.Trial{Name: "notary", Size: 1, Time: time.Now()}
+	next, err := verify.ParsePolicy([]byte(l.policy.Text() + trial.String() + "\n"))
+	must(t, err)
+	l.next.Store(next)
+	nodetest.Eventually(t, "the end of the pause", func() bool {
+		return len(l.Warnings()) == 0 && l.Report("").Witnesses["notary"].Wait < 10_000
+	})
+}
+
+func TestConflictOutlastsANewLeadersFirstRequest(t *testing.T) {
+	t.Parallel()
+	var requests atomic.Int64
+	l, _ := newWitnessedLog(t, func(w http.ResponseWriter, _ func(uint64) string) {
+		requests.Add(1)
+		w.WriteHeader(http.StatusConflict)
+		io.WriteString(w, "1000000\n")
+	})
+	l.grow(1)
+	l.SetInterval(time.Hour)
+	l.follow(attest.WitnessReport{Lagging: true, Failure: attest.Failure{Code: "witness_conflict"}})
+	l.lead()
+	nodetest.Eventually(t, "a response", func() bool { return requests.Load() == 1 && !l.Report("").Witnesses["notary"].Busy })
+	if warnings := l.Warnings(); len(warnings) != 1 || fault.Code(warnings[0]) != "witness_conflict" {
+		t.Errorf("warnings %v", warnings)
 	}
 }
 
@@ -223,6 +280,7 @@ func TestFailingWitness(t *testing.T) {
 		"endless body":    {status(http.StatusOK, strings.Repeat("x", 1<<20)), "outside_refused"},
 		"redirect":        {status(http.StatusTemporaryRedirect, ""), "outside_refused"},
 		"unknown key":     {status(http.StatusForbidden, ""), "witness_keys"},
+		"wrong URL":       {status(http.StatusNotFound, ""), "witness_keys"},
 		"other root":      {status(http.StatusUnprocessableEntity, ""), "witness_conflict"},
 		"endless retries": {status(http.StatusConflict, "1\n"), "witness_conflict"},
 	} {

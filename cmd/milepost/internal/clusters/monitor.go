@@ -157,7 +157,7 @@ func monitorOnce(c *cli.Context, cfg forkwatch.Config) error {
 	if err == nil {
 		return report.Err()
 	}
-	if report.HasFork() { // a full disk must not hide a fork from a script
+	if report.HasFork() || report.HasConflict() { // a full disk must not hide an alarm from a script
 		return fmt.Errorf("%w; %v", report.Err(), err)
 	}
 	return err

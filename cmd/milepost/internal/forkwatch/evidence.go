@@ -10,7 +10,9 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/parties"
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/governance"
 )
 
 const (
@@ -102,8 +104,11 @@ func (e *Evidence) Verify(policy *verify.Policy, now time.Time) (*Fork, error) {
 		}
 	}
 	smaller, err := checkUnderAny(trusts, e.Smaller, now)
+	var witness string // set if only an outside witness vouches for the smaller checkpoint
 	if err != nil {
-		return nil, err
+		if smaller, witness = witnessedUnderAny(trusts, e.Smaller); smaller == nil {
+			return nil, err
+		}
 	}
 	larger, err := checkUnderAny(trusts, e.Larger, now)
 	if err != nil {
@@ -114,6 +119,10 @@ func (e *Evidence) Verify(policy *verify.Policy, now time.Time) (*Fork, error) {
 	}
 	if e.Prefix == smaller.Root {
 		return nil, badEvidence("the checkpoints are consistent")
+	}
+	if witness != "" {
+		return nil, badEvidence("the witness " + witness + " cosigned a checkpoint that conflicts with the log, but it has no quorum").
+			WithHint("send the file to the governors and the witness's operator; the witness or a holder of the submission key may be at fault")
 	}
 	fork := &Fork{Smaller: smaller.Checkpoint, Larger: larger.Checkpoint}
 	for _, cosigner := range smaller.Cosigners {
@@ -133,6 +142,24 @@ func checkUnderAny(trusts []*trust, note string, now time.Time) (head *verify.He
 	}
 	return nil, badEvidence("a checkpoint does not satisfy the policy").Because(err).
 		WithHint("use a policy that was in force at or before the smaller checkpoint")
+}
+
+// witnessedUnderAny returns a checkpoint and the name of an outside witness that cosigned it, or nil if none did.
+func witnessedUnderAny(trusts []*trust, signed string) (*verify.Head, string) {
+	parsed, note, err := verify.ParseCheckpoint([]byte(signed))
+	if err != nil || parsed.Size > maxTreeSize {
+		return nil, ""
+	}
+	for _, t := range trusts {
+		for _, policy := range t.policies {
+			for _, witness := range governance.OutsideWitnesses(policy) {
+				if _, err := parties.Cosignature(note, witness.Key); err == nil && parsed.Origin == policy.Origin() {
+					return &verify.Head{Checkpoint: *parsed}, witness.Name
+				}
+			}
+		}
+	}
+	return nil, ""
 }
 
 // conflict describes the evidence in a report.

@@ -80,6 +80,19 @@ func (r *remote) provePrefix(
 	return prefix, proof, tlog.CheckTree(proof, int64(tree.Size), tree.Root, int64(leaves), prefix)
 }
 
+// ProveConsistency returns a verified consistency proof from an earlier size to a tree, using a node's tiles.
+func ProveConsistency(ctx context.Context, c *client.Client, tree verify.Checkpoint, from uint64) (hashes [][32]byte, _ error) {
+	if from == 0 || from == tree.Size {
+		return nil, nil
+	}
+	node := &remote{client: c, timeout: DefaultTimeout, tileTime: DefaultTimeout, tiles: map[tlog.Tile][]byte{}}
+	_, proof, err := node.provePrefix(ctx, tree, from)
+	for _, hash := range proof {
+		hashes = append(hashes, hash)
+	}
+	return hashes, err
+}
+
 // tileReader implements tlog.TileReader for one proof.
 type tileReader struct {
 	ctx    context.Context

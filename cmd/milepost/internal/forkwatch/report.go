@@ -74,6 +74,11 @@ func (r *Report) HasFork() bool {
 	return len(r.Evidence) > 0 || slices.ContainsFunc(r.Nodes, func(n NodeReport) bool { return n.Status == Forked })
 }
 
+// HasConflict reports whether this or an earlier round found a witness in conflict with the log.
+func (r *Report) HasConflict() bool {
+	return slices.ContainsFunc(r.Witnesses, func(w WitnessReport) bool { return w.Status == Conflict })
+}
+
 // Err summarises the report. Error codes: fork, witness_conflict, monitor_blind, monitor_degraded.
 func (r *Report) Err() error {
 	var problems []string

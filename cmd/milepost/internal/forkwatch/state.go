@@ -25,6 +25,11 @@ const (
 	stateFile      = "state.json"
 	governanceFile = "governance.mileproof"
 	evidenceDir    = "evidence"
+
+	// An evidence file's name consists of a prefix, the escaped name of a node or witness, and the suffix.
+	forkPrefix     = "fork-"
+	witnessPrefix  = "witness-"
+	evidenceSuffix = ".json"
 )
 
 // checkpoint is a checkpoint whose signatures the monitor has verified. It is stored as the signed note.
@@ -125,7 +130,11 @@ func (d *directory) saveState(s *state) error {
 
 // saveEvidence retains the first evidence that involves a node, which limits the disk space that a fork can use.
 func (d *directory) saveEvidence(node string, e *Evidence) error {
-	return d.saveOnce(filepath.Join(evidenceDir, "fork-"+url.QueryEscape(node)+".json"), e.Bytes())
+	return d.saveOnce(evidenceFile(forkPrefix, node), e.Bytes())
+}
+
+func evidenceFile(prefix, name string) string {
+	return filepath.Join(evidenceDir, prefix+url.QueryEscape(name)+evidenceSuffix)
 }
 
 // saveOnce writes a file in the evidence directory, unless it exists.
@@ -139,15 +148,15 @@ func (d *directory) saveOnce(name string, data []byte) error {
 	return d.write(name, data)
 }
 
-// evidence returns the paths of the retained evidence files.
-func (d *directory) evidence() (paths []string, err error) {
+// evidence returns the paths of the retained evidence files of one kind.
+func (d *directory) evidence(prefix string) (paths []string, err error) {
 	dir := filepath.Join(d.path, evidenceDir)
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fault.New("file", dir, "cannot list the evidence").Because(files.Bare(err))
 	}
 	for _, entry := range entries {
-		if strings.HasPrefix(entry.Name(), "fork-") && strings.HasSuffix(entry.Name(), ".json") {
+		if strings.HasPrefix(entry.Name(), prefix) && strings.HasSuffix(entry.Name(), evidenceSuffix) {
 			paths = append(paths, filepath.Join(dir, entry.Name()))
 		}
 	}

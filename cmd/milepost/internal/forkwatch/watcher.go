@@ -110,9 +110,9 @@ func (w *Watcher) Check(ctx context.Context) (*Report, error) {
 		return nil, errors.Join(ctx.Err(), r.storageErr)
 	}
 	report := r.assess()
-	report.Witnesses = witnesses
+	report.Witnesses = r.addEarlierConflicts(witnesses)
 	var err error
-	report.Evidence, err = w.dir.evidence()
+	report.Evidence, err = w.dir.evidence(forkPrefix)
 	err = errors.Join(r.storageErr, err, w.dir.saveState(w.state))
 	w.last.Store(&outcome{report: report, failed: err != nil})
 	return report, err

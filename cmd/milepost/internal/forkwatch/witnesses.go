@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -146,7 +147,32 @@ func (r *round) compareWitness(ctx context.Context, view *witnessView) (Status, 
 	if evidence == nil {
 		return OK, ""
 	}
-	name := filepath.Join(evidenceDir, "witness-"+url.QueryEscape(view.name)+".json")
+	if r.trust.proof != nil {
+		evidence.Governance = []string{string(r.trust.proof)} // the reader's policy may predate the witness
+	}
+	name := evidenceFile(witnessPrefix, view.name)
 	r.storageErr = errors.Join(r.storageErr, r.dir.saveOnce(name, evidence.Bytes()))
 	return Conflict, "it cosigned a checkpoint that is not in the nodes' log; see " + filepath.Join(r.dir.path, name)
+}
+
+// addEarlierConflicts reports a conflict for each witness whose evidence has not been moved, even if it now serves
+// another checkpoint or has left the policy.
+func (r *round) addEarlierConflicts(reports []WitnessReport) []WitnessReport {
+	paths, err := r.dir.evidence(witnessPrefix)
+	r.storageErr = errors.Join(r.storageErr, err)
+	for _, path := range paths {
+		name := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), witnessPrefix), evidenceSuffix)
+		if unescaped, err := url.QueryUnescape(name); err == nil {
+			name = printable(unescaped)
+		}
+		i := slices.IndexFunc(reports, func(report WitnessReport) bool { return report.Name == name })
+		if i < 0 {
+			i, reports = len(reports), append(reports, WitnessReport{Name: name})
+		}
+		if reports[i].Status != Conflict {
+			reports[i].Status = Conflict
+			reports[i].Detail = printable("an earlier check found a conflict; the alarm continues until you move " + path)
+		}
+	}
+	return reports
 }

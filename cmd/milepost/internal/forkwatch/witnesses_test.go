@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -51,6 +52,7 @@ func TestWitnessesCheckpointsAreCompared(t *testing.T) {
 		{func(w http.ResponseWriter, _ *http.Request) { w.Write(f.sign(forged, 300)) }, Invalid},
 		{cosigned(honest, 600), Unverified},
 		{cosigned(forged, 300), Conflict},
+		{cosigned(honest, 300), Conflict}, // until the evidence is moved
 	} {
 		handler.Store(c.serve)
 		report := f.want("ok ok ok", 0)
@@ -58,8 +60,18 @@ func TestWitnessesCheckpointsAreCompared(t *testing.T) {
 			t.Errorf("want %s: %+v (%v)", c.want, report, report.Err())
 		}
 	}
-	_, err = os.Stat(filepath.Join(f.cfg.Dir, evidenceDir, "witness-notary.json"))
+	path := filepath.Join(f.cfg.Dir, evidenceDir, "witness-notary.json")
+	data, err := os.ReadFile(path)
 	nodetest.Must(t, err)
+	evidence, err := ParseEvidence(data)
+	nodetest.Must(t, err)
+	if _, err := evidence.Verify(f.cfg.Policy, time.Now()); !strings.Contains(fault.Hint(err), "witness's operator") {
+		t.Errorf("the evidence gives %v, with the hint %q", err, fault.Hint(err))
+	}
+	nodetest.Must(t, os.Remove(path))
+	if report := f.want("ok ok ok", 0); report.Witnesses[0].Status != OK {
+		t.Errorf("without the evidence: %+v", report.Witnesses)
+	}
 
 	handler.Store(http.HandlerFunc(busy))
 	requests.Store(0)

@@ -132,6 +132,10 @@ func printListEntry(c *cli.Context) error {
 	if key == "" {
 		return errNoSubmissionKey
 	}
+	if termsOf(policy).Key == nil {
+		fmt.Fprintln(c.App.ErrWriter, "Warning: the trust policy does not list this key yet, so the nodes do not use it. Propose it from\n"+
+			"this machine: with the first `outside add-witness`, or else with `outside set-key`.")
+	}
 	fmt.Fprintf(c.App.Writer, "vkey %s\nqpd %d\ncontact %s\n", key, (24*time.Hour+every-1)/every, contact)
 	return nil
 }
