@@ -50,7 +50,8 @@ func (s *submitter) step(ctx context.Context, listed *roster) time.Duration {
 		s.health.retain(kindKey, nil)
 		s.showFailures(listed)
 	}
-	if term := s.cfg.Term(); term != s.term {
+	// A new leader may apply the policy with the first witness after its predecessor has already used that witness.
+	if term := s.cfg.Term(); term != s.term && len(listed.witnesses) > 0 {
 		s.term = term
 		s.takeOver(listed)
 		s.showFailures(listed)
@@ -97,9 +98,6 @@ func (s *submitter) takeOver(listed *roster) {
 			state.busy, state.ahead = false, 0
 		}
 	})
-	if len(listed.witnesses) == 0 {
-		return
-	}
 	rested := time.Now().Add(listed.interval)
 	for data := range askPeers(s.cfg, "/v1/cosignatures") {
 		var report Report

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -107,6 +108,7 @@ func (w *witnesses) adopt(listed *roster, newest uint64) {
 	if w.policy == listed.policy {
 		return
 	}
+	newKey := w.policy != nil && listed.key != nil && !strings.Contains(w.policy.Text(), witnessing.KeyLine(listed.key.VKey()))
 	w.policy, w.rounds = listed.policy, nil
 	for _, witness := range listed.witnesses {
 		trial, tried := listed.trials[witness.Name]
@@ -114,6 +116,9 @@ func (w *witnesses) adopt(listed *roster, newest uint64) {
 		if tried && !trial.Time.Equal(state.tried) {
 			state.tried = trial.Time
 			state.resume(time.Now().Add(listed.interval))
+		}
+		if newKey { // its holders sign only once they have applied this policy too
+			state.postpone(time.Now().Add(min(listed.interval, peerTimeout)))
 		}
 		if tried && trial.Size <= newest {
 			state.size = max(state.size, trial.Size)
