@@ -128,7 +128,11 @@ func (e *Event) summarise(printer *i18n.Printer) {
 		switch r.Type {
 		case rectype.ServiceVisit:
 			for _, line := range recbody.LinesOf(r.Body) {
-				jobs = append(jobs, cmp.Or(line.Correction, printer.Text(CodeLabel("component", line.WorkType)), line.OpCode))
+				job := cmp.Or(line.Correction, printer.Text(CodeLabel("component", line.WorkType)), line.OpCode)
+				// A line without a description adds nothing to "Annual service" by its type, "service".
+				if line.Correction != "" || !strings.Contains(strings.ToLower(strings.Join(jobs, " ")), strings.ToLower(job)) {
+					jobs = append(jobs, job)
+				}
 			}
 		case rectype.InspectionResult:
 			e.Inspected, e.Failed = true, r.Body.Get("passed").Int != 1
