@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	maxTrialRequests = 4
+	// maxTrialRequests allows for several lost races with nodes that submit to the same witness.
+	maxTrialRequests = 8
 
 	// maxTrialDelay is how far a Retry-After may exceed the declared interval before the trial fails instead of waiting.
 	maxTrialDelay = 2 * time.Minute
