@@ -130,7 +130,7 @@ func (e *Event) summarise(printer *i18n.Printer) {
 			for _, line := range recbody.LinesOf(r.Body) {
 				job := cmp.Or(line.Correction, printer.Text(CodeLabel("component", line.WorkType)), line.OpCode)
 				// A line without a description adds nothing to "Annual service" by its type, "service".
-				if line.Correction != "" || !strings.Contains(strings.ToLower(strings.Join(jobs, " ")), strings.ToLower(job)) {
+				if line.Correction != "" || !mentions(jobs, job) {
 					jobs = append(jobs, job)
 				}
 			}
@@ -139,6 +139,12 @@ func (e *Event) summarise(printer *i18n.Printer) {
 		}
 	}
 	e.Work = locale.Capitalise(locale.List(slices.Compact(jobs)...))
+}
+
+// mentions reports whether one of the texts contains a phrase as whole words.
+func mentions(texts []string, phrase string) bool {
+	padded := func(text string) string { return " " + strings.ToLower(text) + " " }
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(padded(text), padded(phrase)) })
 }
 
 func eventsOf(history *readmodel.History, lang i18n.Language) (events []Event) {
