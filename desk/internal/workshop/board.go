@@ -106,10 +106,7 @@ func (a *Area) urgency(r *ui.Request, order visits.Row) ui.Cell {
 }
 
 func stageBadge(stage visits.Stage) ui.Cell {
-	tones := map[visits.Stage]string{
-		visits.AwaitingApproval: "warn", visits.AwaitingParts: "info", visits.InProgress: "info", visits.Ready: "good",
-	}
-	return ui.Cell{Tone: cmp.Or(tones[stage], "none"), Text: stage.Label()}
+	return ui.Cell{Tone: stage.Tone(), Text: stage.Label()}
 }
 
 // todos lists the orders about which staff must speak to the customer.

@@ -37,7 +37,7 @@ func (a *Area) vehicleOrders(r *ui.Request, vin string) (orders register.Vehicle
 		if v.Stage == visits.Booked && v.Expected != "" {
 			date = ui.DayCell(v.Expected)
 		}
-		orders.Table.Rows = append(orders.Table.Rows, []ui.Cell{name, date, {Text: v.Stage.Label(), Tone: v.Stage.Tone()}})
+		orders.Table.Rows = append(orders.Table.Rows, []ui.Cell{name, date, stageBadge(v.Stage)})
 	}
 	return orders, nil
 }
