@@ -97,7 +97,7 @@ func listAssigned(tx *store.Tx, by authz.Principal, query, after string) (store.
 		From: `json_each(?1) AS assigned LEFT JOIN vehicles AS v ON v.vin = assigned.key
 			LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = ?2`,
 		Where: `coalesce(v.owner_changed_at, 0) <= assigned.value AND (instr(lower(assigned.key), ?3)
-			OR instr(lower(replace(replace(r.plate, '-', ''), ' ', '')), ?3) OR instr(lower(v.name), lower(?4)))`,
+			OR instr(` + search.CompactSQL("r.plate") + `, ?3) OR instr(lower(v.name), lower(?4)))`,
 		Args:  []any{store.JSON(&assignedAt), by.Client, search.Normalise(query), query},
 		Key:   []string{"assigned.key"},
 		After: after,

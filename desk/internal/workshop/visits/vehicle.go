@@ -16,8 +16,7 @@ func (s *Service) OfVehicle(
 	if err := by.RequireVehicle(authz.ViewVisits, vin); err != nil {
 		return page, nil, err
 	}
-	const listed = `vehicle = ? AND stage <> ''
-		AND NOT EXISTS (SELECT 1 FROM records WHERE records.id = reading_id AND records.state = 'refused')`
+	const listed = `vehicle = ? AND stage <> '' AND ` + notRefused
 	err = s.DB.View(ctx, func(tx *store.Tx) error {
 		page, err = store.List(tx, scan, store.Query{
 			Select: columns, From: "visits", Where: listed, Args: []any{vin},
@@ -27,7 +26,7 @@ func (s *Service) OfVehicle(
 			return err
 		}
 		current, err = store.One(tx, scan, `SELECT `+columns+` FROM visits
-			WHERE `+listed+` AND stage <> 'collected' AND (state = 'open' OR stage IN ('booked', 'ready'))
+			WHERE `+listed+` AND stage <> 'collected' AND `+isCurrent+`
 			ORDER BY iif(stage = 'booked', 'on ' || expected, ''), id DESC LIMIT 1`, vin)
 		if errors.Is(err, store.ErrNotFound) {
 			current = nil
