@@ -81,19 +81,19 @@ func (b *Browser) onBothScreens(check func(Screen)) {
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	b.inspections++
-	b.inspect(name, func(screen, theme int) bool { return 2*screen+theme == b.inspections%4 })
+	b.inspect(name, runAxe, func(screen, theme int) bool { return 2*screen+theme == b.inspections%4 })
 	b.Resize(LaptopScreen)
 }
 
-// InspectBothThemes is like Inspect, but runs axe-core on one screen in each theme.
+// InspectBothThemes is like Inspect, but runs axe-core on one screen in each theme, and only on the distinct rows of a list.
 func (b *Browser) InspectBothThemes(name string) {
 	b.t.Helper()
 	b.inspections++
-	b.inspect(name, func(screen, theme int) bool { return (screen+theme+b.inspections)%2 == 0 })
+	b.inspect(name, runAxeOnDistinctRows, func(screen, theme int) bool { return (screen+theme+b.inspections)%2 == 0 })
 }
 
 // inspect checks all combinations and saves a screenshot of each if MILEPOST_TEST_SCREENS names a directory.
-func (b *Browser) inspect(name string, audited func(screen, theme int) bool) {
+func (b *Browser) inspect(name, audit string, audited func(screen, theme int) bool) {
 	b.t.Helper()
 	dir := os.Getenv("MILEPOST_TEST_SCREENS")
 	b.onBothScreens(func(screen Screen) {
@@ -104,7 +104,7 @@ func (b *Browser) inspect(name string, audited func(screen, theme int) bool) {
 			}
 			b.SetTheme(scheme)
 			label := fmt.Sprintf("%s-%d-%s", name, screen.Width, scheme)
-			b.checkAccessibility(label)
+			b.checkAccessibility(label, audit)
 			if dir != "" {
 				png, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
 				b.check(err)
@@ -153,8 +153,11 @@ func (b *Browser) Weight() int {
 	return weight
 }
 
-// runAxe hides the rows that repeat an earlier row's markup while it runs, because they would take most of its time.
-const runAxe = `{
+const runAxe = `axe.run({preload: false, resultTypes: ["violations"], rules: {"target-size": {enabled: true}}})
+	.then((result) => result.violations.map((v) => v.id + ": " + v.nodes.map((node) => node.html).join(" ")).join("\n"))`
+
+// runAxeOnDistinctRows hides the rows that repeat an earlier row's markup, which take most of the time on long lists.
+const runAxeOnDistinctRows = `{
 	const repeats = [];
 	for (const list of document.querySelectorAll("main :is(tbody, ul, ol)")) {
 		const seen = new Set();
@@ -166,12 +169,10 @@ const runAxe = `{
 	}
 	const hide = (hidden) => repeats.forEach((row) => row.hidden = hidden);
 	hide(true);
-	axe.run({preload: false, resultTypes: ["violations"], rules: {"target-size": {enabled: true}}})
-		.then((result) => result.violations.map((v) => v.id + ": " + v.nodes.map((node) => node.html).join(" ")).join("\n"))
-		.finally(() => hide(false));
+	` + runAxe + `.finally(() => hide(false));
 }`
 
-func (b *Browser) checkAccessibility(label string) {
+func (b *Browser) checkAccessibility(label, audit string) {
 	b.t.Helper()
 	script := browsertest.Axe()
 	if script == "" {
@@ -180,7 +181,7 @@ func (b *Browser) checkAccessibility(label string) {
 	if b.Eval("typeof axe") != "undefined" {
 		script = ""
 	}
-	findings, err := b.evaluate(script + ";\n" + runAxe)
+	findings, err := b.evaluate(script + ";\n" + audit)
 	b.check(err)
 	if findings != "" {
 		b.t.Errorf("axe-core on %s:\n%.2000s", label, findings)
