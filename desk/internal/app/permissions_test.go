@@ -161,8 +161,8 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 				page.Lacks("731.45")
 			}
 		}
-		if account := user.Try("/account"); account.Status == http.StatusOK { // a role without rights has no menu
-			for _, link := range account.Menu().URLs(`.*`) {
+		if user.Principal.Can(authz.OwnAccount) {
+			for _, link := range user.Get("/account").Menu().URLs(`.*`) {
 				user.Get(link)
 			}
 		}
