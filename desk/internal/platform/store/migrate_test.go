@@ -16,7 +16,7 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 )
 
-var factCount = flag.Int("facts", 0, "test the upgrade of a database with this many facts")
+var factCount = flag.Int("facts", 2000, "number of facts in the database that TestUpgradeAtScale upgrades")
 
 // withMigration returns the real migrations followed by one more.
 func withMigration(t *testing.T, statement string) fs.FS {
@@ -53,9 +53,6 @@ func TestMigrationLargerThanMemory(t *testing.T) {
 
 // The documented scale takes a minute or more: go test -run UpgradeAtScale -args -facts 1800000
 func TestUpgradeAtScale(t *testing.T) {
-	if *factCount == 0 {
-		t.Skip("-facts is not set")
-	}
 	cfg := Config{Path: filepath.Join(t.TempDir(), FileName), Now: time.Now, Log: slog.New(slog.NewTextHandler(t.Output(), nil))}
 	old := &DB{cfg: cfg}
 	must(t, old.deriveKeys())
