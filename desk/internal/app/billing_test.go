@@ -62,7 +62,7 @@ func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	message := rival.Get("/tickets").Form("do=message", "subject", "<i>Late</i>", "body", "Where is it?")
 	rival.Post("/tickets/"+ids["ticket"], message).WantStatus(http.StatusNotFound)
 	rival.PostFiles("/tickets", message, map[string][]byte{"file": []byte("<html>")}).
-		WantStatus(http.StatusUnprocessableEntity).Shows("Where is it?", msg("ticket.none"))
+		WantStatus(http.StatusUnprocessableEntity).Shows("Where is it?", msg("ticket.none_own"))
 	own := rival.Post("/tickets", message).Shows("<i>Late</i>").Path
 	if again := rival.Post("/tickets", message).Path; again != own {
 		t.Errorf("submitting twice opened %s and %s", own, again)

@@ -35,7 +35,9 @@ func (p ticketsPage) Render(r *ui.Request, errs form.Errors) (err error) {
 		Open, All ui.Table
 		Forms     []form.View
 	}
+	empty := i18n.M("ticket.none")
 	if r.Principal.Client != 0 {
+		empty = i18n.M("ticket.none_own")
 		view.Forms = []form.View{r.Present(messageSpec(helpdesk.Ticket{Priority: helpdesk.Normal}), errs)}
 	} else if view.Open, err = p.list(r, true, "open"); err != nil {
 		return err
@@ -43,6 +45,7 @@ func (p ticketsPage) Render(r *ui.Request, errs form.Errors) (err error) {
 	if view.All, err = p.list(r, false, "after"); err != nil {
 		return err
 	}
+	view.All.Empty = r.Printer.Text(empty)
 	return r.Render(ui.FormStatus(errs), r.Page("tickets", "help", i18n.M("menu.tickets")), view)
 }
 
