@@ -3,7 +3,9 @@ package judge
 import (
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -82,7 +84,7 @@ func TestNoHonestReadingIsNamed(t *testing.T) {
 	})
 }
 
-// Nothing depends on the order of submission.
+// Nothing depends on the order of submission, except which copy of a repeated statement represents it.
 func TestOrderOfSubmission(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -91,16 +93,26 @@ func TestOrderOfSubmission(t *testing.T) {
 			rs[rapid.IntRange(0, len(rs)-1).Draw(t, "at")].value = rapid.Int64Range(2, 300_000).Draw(t, "value")
 		}
 		h := rows(rs...)
-		want := verdict(Judge(h, ParamsOf(nil), 0))
+		want := byStatement(verdict(Judge(h, ParamsOf(nil), 0)), rs)
 		seed := rapid.Uint64().Draw(t, "seed")
 		rand.New(rand.NewPCG(seed, 0)).Shuffle(len(h.Entries), func(i, j int) { h.Entries[i], h.Entries[j] = h.Entries[j], h.Entries[i] })
 		for i := range h.Entries {
 			h.Entries[i].Index = uint64(i)
 		}
-		if got := verdict(Judge(h, ParamsOf(nil), 0)); got != want {
+		if got := byStatement(verdict(Judge(h, ParamsOf(nil), 0)), rs); got != want {
 			t.Fatalf("in another order\n%s\nwas\n%s", got, want)
 		}
 	})
+}
+
+// byStatement gives the copies of one statement the same name in a verdict. Copies differ only in their hashes, so
+// the order of submission is the only way to choose between them.
+func byStatement(verdict string, rs []row) string {
+	for i, r := range rs {
+		first := slices.IndexFunc(rs, func(other row) bool { return reflect.DeepEqual(other, r) })
+		verdict = strings.ReplaceAll(verdict, hashOf(i), hashOf(first))
+	}
+	return verdict
 }
 
 // verdict returns the parts of a judgement that depend on the readings.
