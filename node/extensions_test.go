@@ -76,13 +76,20 @@ func TestExtensionTypes(t *testing.T) {
 		if draft.Body.Has("reading_in") {
 			draft.Body = draft.Body.With("reading_in", jcs.Text(verify.Hex(verify.LeafHash(reading))))
 		}
+		if draft.Body.Has("target") {
+			target := h.Draft(vin)
+			target.Type, target.Body = "software.updated/1", nodetest.JSONBody(t, `{"after":"1","ecu":"VCM","method":"ota"}`)
+			note := h.Sign(target, h.DealerSigner)
+			accept(note)
+			draft.Body = draft.Body.With("target", jcs.Text(verify.Hex(verify.LeafHash(note))))
+		}
 		draft.Subjects, err = def.SubjectsOf(draft.Body, nodetest.Dealer, record.VehicleSubject(vin), "")
 		nodetest.Must(t, err)
 		accept(h.Sign(draft, h.DealerSigner))
 	}
 	file, err := turin.Proof(t.Context(), record.VehicleSubject(vin), "workshop", "notices")
 	nodetest.Must(t, err)
-	for _, field := range []string{"awaiting_parts", "5SH0B"} {
+	for _, field := range []string{"awaiting_parts", "5SH0B", "wrong_vehicle", "replacement_type", "2031450"} {
 		if !bytes.Contains(file, []byte(field)) {
 			t.Errorf("the proof file lacks the record with %s", field)
 		}

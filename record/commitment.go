@@ -71,6 +71,9 @@ func (r *Record) Commitments() (cs []Committed) {
 	if r.Def != nil {
 		cs = commitmentsIn(cs, r.Def.Body, r.Body)
 	}
+	if amended := Lookup(r.Body.Get("replacement_type").Str); amended != nil && r.Def != nil {
+		cs = commitmentsIn(cs, amended.Body, r.Body.Get("replacement"))
+	}
 	return cs
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -39,7 +40,7 @@ func (r *Record) Describe(lang string) Description {
 		return Description{Title: language.T("event.unknown", "type", r.Type)}
 	}
 	d := r.Def.Describe(r.Body, lang)
-	if r.Type == reading.Type && r.Body.Get("source").Str == "photo" {
+	if rectype.IsReading(r.Type) && r.Body.Get("source").Str == "photo" {
 		id := "reading.photo.stated"
 		if slices.ContainsFunc(r.Attachments(), func(a Attachment) bool { return a.Kind == "photo" }) {
 			id = "reading.photo.attached"
@@ -66,6 +67,9 @@ func (t *Type) describeInEnglish() {
 // describerOf returns the function that describes a type, given the type's name without its version. It returns nil
 // for governed types.
 func describerOf(name string) func(describer) Description {
+	if name == "correction.amended" { // it describes another type in turn, so a table cannot hold it
+		return describeAmendment
+	}
 	for _, group := range []map[string]func(describer) Description{
 		vehicleDescribers, workshopDescribers, caseDescribers, documentDescribers,
 	} {

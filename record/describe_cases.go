@@ -20,6 +20,9 @@ var caseDescribers = map[string]func(describer) Description{
 		title := d.Labelled(d.title(d.text("outcome")), d.correctionIn("effective", "correction.effective"))
 		return titled(d.Clauses(title, d.correctionIn("admits", "correction.admitted")))
 	},
+	"correction.withdrawn": func(d describer) Description {
+		return titled(d.title("", "record", d.hash("target"), "reason", d.code("reason")))
+	},
 	"record.reattributed": describeReattribution,
 	"dispute.opened": func(d describer) Description {
 		return titled(d.Plural(d.id, d.length("targets"),
@@ -62,6 +65,21 @@ var caseDescribers = map[string]func(describer) Description{
 	"part.return": func(d describer) Description {
 		return titled(d.title("", "status", d.code("status")), d.optional("reason", d.code))
 	},
+}
+
+func describeAmendment(d describer) Description {
+	title := d.title("", "record", d.hash("target"), "reason", d.code("reason"))
+	def, replacement := Lookup(d.text("replacement_type")), d.body.Get("replacement")
+	if def == nil || def.Governed() || def.Field("replacement") != nil {
+		return titled(title)
+	}
+	version, mileage := def.Describe(replacement, string(d.Language)), d.within(replacement)
+	if replacement.Has("reading") {
+		mileage = d.within(replacement.Get("reading"))
+	}
+	date, _, _ := strings.Cut(d.text("event_time"), "T")
+	return titled(title).with(locale.List(version.Title, mileage.mileage())).with(version.Details...).
+		with(d.when(date != "", "correction.date", "date", d.Day(date)))
 }
 
 func describeSubmission(d describer) Description {

@@ -1,6 +1,8 @@
 package record
 
 import (
+	"slices"
+
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
@@ -54,6 +56,9 @@ func describeReading(d describer) Description {
 	difference := d.body.Get("ecu_km").Int - shownKM
 	differs := d.body.Has("ecu_km") && d.body.Has("value") && max(difference, -difference) > controlUnitToleranceKM
 	result := d.text("result")
+	if result != "read" && slices.Contains(d.body.Get("confirmed").Strings(), "stand_in") {
+		return titled(d.T("reading.stand_in"))
+	}
 	return titled(d.title(d.text("purpose")), d.when(result == "unreadable" || result == "no_odometer", "reading."+result)).
 		with(d.when(differs, "reading.control_unit", "distance", d.kilometres("ecu_km")),
 			d.when(d.text("source") == "estimate", "reading.estimate"))

@@ -5,7 +5,7 @@ import (
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// MaxOdometer is the largest accepted odometer value.
+// MaxOdometer is the largest odometer value in every type but odometer.reading/2.
 const MaxOdometer = scalar.MaxOdometer
 
 // Field kinds that several record types share.
@@ -52,3 +52,6 @@ func notEmpty(v jcs.Value, at, what string) error {
 	}
 	return nil
 }
+
+// isMileage reports whether a number is an odometer value.
+func (w Whole) isMileage() bool { return w.Max == MaxOdometer || w.Max == scalar.MaxReading }

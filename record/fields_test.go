@@ -171,6 +171,7 @@ func TestNoRequiredFieldMayBeMissing(t *testing.T) {
 	t.Parallel()
 	// These fields are optional, but a cross-field rule requires them in the example.
 	ruled := map[string]bool{"odometer.reading/1 body.precision": true, "odometer.reading/1 body.unit": true, "odometer.reading/1 body.value": true, "key.revoked/1 body.since": true,
+		"odometer.reading/2 body.precision": true, "odometer.reading/2 body.unit": true, "odometer.reading/2 body.value": true,
 		"correction.requested/1 body.claim.value": true, "evidence.external/1 attachments": true,
 		"warranty.claim/1 body.prior": true, "part.order/1 body.case": true, "part.order/1 body.prev": true, "part.return/1 body.case": true, "part.return/1 body.prev": true,
 		"recall.affects/1 body.again": true, "recall.affects/1 body.prev": true, "recall.affects/1 body.reason": true}

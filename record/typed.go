@@ -27,7 +27,7 @@ func normalise(kind Kind, v jcs.Value) jcs.Value {
 			}
 		}
 		for _, f := range k {
-			if w, ok := f.Kind.(Whole); !ok || f.Name != "value" || w.Max != MaxOdometer {
+			if w, ok := f.Kind.(Whole); !ok || f.Name != "value" || !w.isMileage() {
 				continue
 			}
 			if d, _ := scalar.ParseDistance(v.Get(f.Name).Str); d.Unit != "" && (!v.Has("unit") || v.Get("unit").Str == d.Unit) {
@@ -75,7 +75,7 @@ func typedAs(kind Kind, s string) []jcs.Value {
 		return all
 	case Whole:
 		n, ok := scalar.ParseWhole(s)
-		if ok && (k.Max == MaxOdometer || !strings.ContainsAny(s, ".,")) { // only in a mileage is 1.250 unambiguous
+		if ok && (k.isMileage() || !strings.ContainsAny(s, ".,")) { // only in a mileage is 1.250 unambiguous
 			return []jcs.Value{jcs.Number(n)}
 		}
 	case YesNo:
@@ -149,13 +149,13 @@ func (f Field) read(text string) (jcs.Value, error) {
 			if v = normalise(k, jcs.Text(text)); v.Kind != jcs.String {
 				return v, nil
 			}
-			if d, _ := scalar.ParseDistance(text); d.Unit != "" && k.Max == MaxOdometer {
+			if d, _ := scalar.ParseDistance(text); d.Unit != "" && k.isMileage() {
 				return jcs.Text(text), nil // Type.Typed compares the suffix with the unit field
 			}
 			err = fault.New("json_form", "", fmt.Sprintf("%.40q is not a whole number", text))
 		}
 		return v, err
-	case Object, Map, OneOf:
+	case Object, Map, OneOf, anyObject:
 		return jcs.Read([]byte(text))
 	}
 	return jcs.Text(text), jcs.CheckText(text)
@@ -164,7 +164,7 @@ func (f Field) read(text string) (jcs.Value, error) {
 // plain reports whether values of the kind are text.
 func plain(k Kind) bool {
 	switch k.(type) {
-	case YesNo, List, Whole, Object, Map, OneOf, OrAll:
+	case YesNo, List, Whole, Object, Map, OneOf, OrAll, anyObject:
 		return false
 	}
 	return true

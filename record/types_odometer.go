@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Odometer readings, replacements, rollovers and disclosures.
@@ -12,18 +13,17 @@ func init() {
 		Type{
 			Name: "odometer.reading/1", Sentence: "an odometer reading",
 			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "MFR", "PTI", "FIN", "INS", WriterDevice}, Fresh: "real time",
-			Body: Object{
-				may("confirmed", listOf(code, 16), "warnings that the author has confirmed, such as sentinel"),
-				may("ecu_km", odometer, "kilometres reported by a control unit"),
-				may("precision", precision, "precision of the value"),
-				need("purpose", Enum{"delivery", "service_in", "service_out", "inspection", "sale", "purchase", "lease_end",
-					"insurance", "warranty_claim", "access_proof", "periodic", "after_replacement"}, "occasion of the reading"),
-				need("result", Enum{"read", "unreadable", "no_odometer"}, "whether the odometer could be read"),
-				need("source", Enum{"visual", "photo", "obd", "telematics", "document", "estimate"}, "how the odometer was read"),
-				may("unit", unit, "KMT kilometres, SMI miles"), may("value", odometer, "what the odometer shows"),
-			},
+			Body:    readingBody(odometer),
 			Example: `{"ecu_km":31449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":31450}`,
-			Demands: "The fields precision, unit and value are required if the result is read, and are forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed.",
+			Demands: readingDemand,
+			Rule:    checkReading,
+		},
+		Type{
+			Name: "odometer.reading/2", Sentence: "an odometer reading that may exceed 1,999,999",
+			Subjects: []string{"vehicle"}, Writers: []string{"DLR", "MFR", "PTI", "FIN", "INS", WriterDevice}, Fresh: "real time", Extension: true,
+			Body:    readingBody(Whole{0, scalar.MaxReading}),
+			Example: `{"confirmed":["rate"],"ecu_km":2031449,"precision":"exact","purpose":"service_in","result":"read","source":"visual","unit":"KMT","value":2031450}`,
+			Demands: readingDemand,
 			Rule:    checkReading,
 		},
 		Type{
@@ -62,6 +62,21 @@ func init() {
 		},
 	)
 }
+
+func readingBody(mileage Whole) Object {
+	return Object{
+		may("confirmed", listOf(code, 16), "warnings that the author has confirmed, such as sentinel"),
+		may("ecu_km", mileage, "kilometres reported by a control unit"),
+		may("precision", precision, "precision of the value"),
+		need("purpose", Enum{"delivery", "service_in", "service_out", "inspection", "sale", "purchase", "lease_end",
+			"insurance", "warranty_claim", "access_proof", "periodic", "after_replacement"}, "occasion of the reading"),
+		need("result", Enum{"read", "unreadable", "no_odometer"}, "whether the odometer could be read"),
+		need("source", Enum{"visual", "photo", "obd", "telematics", "document", "estimate"}, "how the odometer was read"),
+		may("unit", unit, "KMT kilometres, SMI miles"), may("value", mileage, "what the odometer shows"),
+	}
+}
+
+const readingDemand = "The fields precision, unit and value are required if the result is read, and are forbidden otherwise. A value of 0, 1 or 999999 requires sentinel in confirmed."
 
 const differsDemand = "before_ref and after_ref must differ."
 

@@ -42,6 +42,9 @@ func TestRecordSummaries(t *testing.T) {
 			"correction of a reading requested (wrong date): read at 2026-05-03T10:00:00Z is right",
 			"correction of a reading requested (other): 31,450 is right",
 		},
+		"correction.amended/1":   {"entry 0123456789ab amended by its author (entry error)"},
+		"correction.withdrawn/1": {"entry 0123456789ab withdrawn by its author (wrong vehicle)"},
+		"odometer.reading/2":     {"workshop check-in | 2,031,450 km"},
 		"diagnostic.scan/1": {
 			"trouble codes: 1",
 			"no trouble codes",

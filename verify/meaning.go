@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -25,6 +26,9 @@ type Meaning struct {
 	Answers   *answers.Answers  // answers to common questions about the vehicle
 
 	Standings map[string]Standing // credibility of readings, by hex leaf hash
+
+	// Effective holds every entry in its original and its current version. All other fields are derived from it.
+	Effective *effective.History
 }
 
 // Known is the input from which a Meaning is computed.
@@ -53,12 +57,18 @@ type Known struct {
 func Mean(k *Known) *Meaning {
 	p := judge.ParamsOf(k.Rules.Judgement)
 	p.Rules = k.Rules.Version
-	m := &Meaning{AsOf: k.AsOf, Rules: k.Rules.Version, Bounds: cases.DefaultBounds(), Cases: k.Cases, Effects: k.Effects, Marks: map[string][]Mark{}}
+	m := &Meaning{AsOf: k.AsOf, Rules: k.Rules.Version, Bounds: cases.DefaultBounds(), Marks: map[string][]Mark{}}
 	m.Standings = k.Standings
 	maps.Copy(m.Bounds, k.Rules.Cases)
-	m.Judgement = judge.Judge(&judge.History{
-		Entries: k.Entries, Effects: k.Effects, Disputed: k.Disputed, Access: k.Access, RolledBack: cases.RolledBack(k.Cases),
-	}, p, k.AsOf)
+	m.Effective = effective.Of(effective.Input{
+		Vehicle: k.Entries, Workshop: k.Workshop, Cases: k.Cases, Effects: k.Effects, Bounds: m.Bounds,
+	})
+	h := &judge.History{Disputed: k.Disputed, Access: k.Access, RolledBack: cases.RolledBack(k.Cases)}
+	h.Entries, h.Effects = m.Effective.ForJudge()
+	m.Cases, m.Effects, m.Judgement = m.Effective.Cases(), h.Effects, judge.Judge(h, p, k.AsOf)
+	if n := len(k.Entries); n > 0 { // the judgement covers the whole history, including the entries that were removed
+		m.Judgement.Entries, m.Judgement.First, m.Judgement.Last = n, k.Entries[0].Index, k.Entries[n-1].Index
+	}
 	records := map[string]*record.Record{}
 	for _, e := range k.Entries {
 		if e.Record != nil {
@@ -86,10 +96,29 @@ func Mean(k *Known) *Meaning {
 		}
 	}
 	m.Answers = answers.Of(&answers.Input{
-		VIN: k.VIN, Entries: k.Entries, Judgement: m.Judgement, AsOf: k.AsOf, LeaseKM: k.LeaseKM,
-		Makers: k.Makers, Central: k.Central, NoticesOf: k.NoticesOf, Notices: k.Notices, Workshop: k.Workshop,
+		VIN: k.VIN, Entries: m.Effective.InForce(k.Entries), Judgement: m.Judgement, AsOf: k.AsOf, LeaseKM: k.LeaseKM,
+		Makers: k.Makers, Central: k.Central, NoticesOf: k.NoticesOf, Notices: k.Notices, Workshop: m.Effective.InForce(k.Workshop),
 	})
 	return m
+}
+
+// InForce returns the results with the current version of each record. It omits withdrawn and struck-out entries, and
+// the withdrawals and amendments themselves. Facts about the vehicle must be derived from this list. If m is nil, the
+// results are returned unchanged.
+func (m *Meaning) InForce(results []Result) []Result {
+	if m == nil {
+		return results
+	}
+	current := make([]Result, 0, len(results))
+	for _, e := range results {
+		if e.Record != nil {
+			if e.Record = m.Effective.Version(Hex(e.Hash), e.Record); e.Record == nil {
+				continue
+			}
+		}
+		current = append(current, e)
+	}
+	return current
 }
 
 func (m *Meaning) mark(hash string, marks ...Mark) {

@@ -52,7 +52,7 @@ func (a *Authority) standing(r *record.Record, at Place) Standing {
 func (a *Authority) Standings(results []Result) map[string]Standing {
 	standings := map[string]Standing{}
 	for _, e := range results {
-		if e.Record == nil || e.Record.Type != rectype.OdometerReading {
+		if e.Record == nil || !rectype.IsReading(e.Record.Type) {
 			continue
 		}
 		if s := a.standing(e.Record, Place{e.Index, e.Time}); s != "" {

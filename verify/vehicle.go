@@ -54,7 +54,7 @@ func (v *Vehicle) allBy(m *Member) bool { return m != nil && len(v.writers) == 1
 // atVehicle reports whether a record shows that its author read or worked on the vehicle in person.
 func atVehicle(r *record.Record) bool {
 	switch r.Type {
-	case rectype.OdometerReading: // "document" covers readings imported from a workshop's own books
+	case rectype.OdometerReading, rectype.OdometerReading2: // "document" covers readings imported from a workshop's own books
 		return contains([]string{"visual", "photo", "obd", "document"}, r.Body.Get("source").Str)
 	case rectype.DiagnosticScan:
 		return r.Body.Get("source").Str == "workshop"

@@ -18,12 +18,12 @@ const (
 	atTheCar = `odometer.replaced/1 odometer.rollover/1 service.visit/1 part.fitted/1 inspection.result/1 recall.remedied/1 warranty.job_report/1`
 	notThere = `vehicle.created/1 vehicle.sold/1 ownership.changed/1 plate.changed/1 odometer.disclosure/1 modification.declared/1 evidence.external/1 insurance.event/1
 		access.granted/1 access.revoked/1 access.used/1 access.read/1 report.issued/1 document.issued/1 valuation.issued/1 advice.issued/1
-		correction.requested/1 correction.decided/1 record.reattributed/1
+		correction.requested/1 correction.decided/1 correction.withdrawn/1 correction.amended/1 record.reattributed/1
 		dispute.opened/1 dispute.answered/1 dispute.decided/1 dispute.appealed/1 dispute.appeal_decided/1 case.evidence/1 case.message/1 case.withdrawn/1
 		personal.erased/1 document.erased/1 documents.shared/1 hold.placed/1 hold.released/1
 		warranty.cover/1 warranty.claim/1 warranty.status/1 warranty.assessed/1 warranty.payment_requested/1 warranty.paid/1 warranty.appealed/1 warranty.appeal_decided/1
 		part.order/1 part.return/1 recall.affects/1 recall.notified/1 recall.lifted/1 service.progress/1`
-	byTheirSource = `odometer.reading/1 diagnostic.scan/1 software.updated/1`
+	byTheirSource = `odometer.reading/1 odometer.reading/2 diagnostic.scan/1 software.updated/1`
 )
 
 // This is the read permission matrix for each kind of member, role and involvement with a vehicle. V is the vehicle
@@ -119,6 +119,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		// DLR MFR  PTI  INS  FIN  ARB  FLT  AUD
 		{"M    M    M    M    M    M    M    VAM ", "nothing", nil},
 		{"VWAM M    VM   M    M    M    M    VAM ", "read the odometer", do(wrote("odometer.reading/1"))},
+		{"VWAM M    VM   M    M    M    M    VAM ", "read a lorry's odometer", do(wrote("odometer.reading/2"))},
 		{"VWAM M    VM   M    M    M    M    VAM ", "read out its control units", do(wrote("diagnostic.scan/1", "source", "workshop"))},
 		{"M    M    M    M    M    M    M    VAM ", "had them sent over the air", do(wrote("diagnostic.scan/1", "source", "telematics"))},
 		{"VWAM M    VM   M    M    M    M    VAM ", "updated its software", do(wrote("software.updated/1", "method", "shop"))},

@@ -80,7 +80,7 @@ func TestWithholdReportsUnmatchedSelectors(t *testing.T) {
 		{"access.granted", "withhold_none"},
 		{strings.Repeat("0", 64), "withhold_none"},
 		{"odometer.reeding/1", "unknown_type"},
-		{"odometer.reading/2", "unknown_type"},
+		{"odometer.reading/9", "unknown_type"},
 		{"*", "unknown_type"},
 		{"", "unknown_type"},
 		{"member.admitted/1", "withhold_none"}, // in the file, but member records cannot be withheld

@@ -29,7 +29,7 @@ func ReadingOf(body jcs.Value) Reading {
 
 // ReadingIn returns the reading that a record of any type contains or, like an external document, quotes.
 func ReadingIn(recordType string, body jcs.Value) Reading {
-	if recordType != rectype.OdometerReading {
+	if !rectype.IsReading(recordType) {
 		body = body.Get("reading")
 	}
 	return ReadingOf(body)

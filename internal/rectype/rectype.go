@@ -4,7 +4,7 @@
 // The package imports nothing, so every layer that handles records can use it.
 package rectype
 
-// Each constant is the name of a type in camel case, without the version.
+// Each constant is the name of a type in camel case, with its version unless that is 1.
 const (
 	AccessGranted            = "access.granted/1"
 	AccessRead               = "access.read/1"
@@ -15,8 +15,10 @@ const (
 	CaseEvidence             = "case.evidence/1"
 	CaseMessage              = "case.message/1"
 	CaseWithdrawn            = "case.withdrawn/1"
+	CorrectionAmended        = "correction.amended/1"
 	CorrectionDecided        = "correction.decided/1"
 	CorrectionRequested      = "correction.requested/1"
+	CorrectionWithdrawn      = "correction.withdrawn/1"
 	DiagnosticScan           = "diagnostic.scan/1"
 	DisputeAnswered          = "dispute.answered/1"
 	DisputeAppealDecided     = "dispute.appeal_decided/1"
@@ -47,6 +49,7 @@ const (
 	NodeRemoved              = "node.removed/1"
 	OdometerDisclosure       = "odometer.disclosure/1"
 	OdometerReading          = "odometer.reading/1"
+	OdometerReading2         = "odometer.reading/2"
 	OdometerReplaced         = "odometer.replaced/1"
 	OdometerRollover         = "odometer.rollover/1"
 	OutageDeclared           = "outage.declared/1"
@@ -85,3 +88,6 @@ const (
 	WarrantyPaymentRequested = "warranty.payment_requested/1"
 	WarrantyStatus           = "warranty.status/1"
 )
+
+// IsReading reports whether a type is any version of odometer.reading.
+func IsReading(name string) bool { return name == OdometerReading || name == OdometerReading2 }

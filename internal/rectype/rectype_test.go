@@ -24,7 +24,7 @@ func TestConstantsMatchTheTableOfTypes(t *testing.T) {
 	}
 	for _, def := range record.Types() {
 		var name string
-		for word := range strings.FieldsSeq(strings.NewReplacer("/1", "", ".", " ", "_", " ").Replace(def.Name)) {
+		for word := range strings.FieldsSeq(strings.NewReplacer("/1", "", "/", " ", ".", " ", "_", " ").Replace(def.Name)) {
 			name += locale.Capitalise(word)
 		}
 		if constants[name] != def.Name {

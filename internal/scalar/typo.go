@@ -2,8 +2,11 @@ package scalar
 
 import "strconv"
 
-// MaxOdometer is the highest odometer value that a record may hold.
-const MaxOdometer = 1_999_999
+// The highest odometer values that records may hold.
+const (
+	MaxOdometer = 1_999_999 // in every type but odometer.reading/2
+	MaxReading  = 9_999_999 // in odometer.reading/2
+)
 
 // Kinds of entry error. They appear in JSON output.
 const (
@@ -24,13 +27,22 @@ type Typo struct {
 }
 
 // Typos lists the odometer values that the author may have meant, assuming that the given value contains one entry
-// error. The result depends on the digits and the unit only; callers decide which are plausible for the vehicle.
-func Typos(value int64, unit string) (all []Typo) {
+// error. The result depends on the digits and the unit only; callers decide which are plausible for the vehicle. Values
+// above MaxOdometer are so rare that they are listed only for a value of that size, or with a limit in TyposUpTo.
+func Typos(value int64, unit string) []Typo {
+	if value > MaxOdometer/2 {
+		return TyposUpTo(value, unit, MaxReading)
+	}
+	return TyposUpTo(value, unit, MaxOdometer)
+}
+
+// TyposUpTo is like Typos, but lists all values up to a limit.
+func TyposUpTo(value int64, unit string, limit int64) (all []Typo) {
 	s := strconv.FormatInt(value, 10)
 	all = make([]Typo, 0, 22*len(s)+10)
 	add := func(c Typo, digits string) {
 		n, err := strconv.ParseInt(digits, 10, 64)
-		if err == nil && digits[0] != '0' && n >= 2 && n <= MaxOdometer && n != value {
+		if err == nil && digits[0] != '0' && n >= 2 && n <= limit && n != value {
 			c.Value, c.Unit = n, unit
 			all = append(all, c)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -24,8 +25,22 @@ func (srv *Server) checkAdmission(view *log.View, r *record.Record) (refusal, er
 		return limits.CheckSafeguards(limits.RulesOf(r.Body)), nil
 	case r.Type == fsm.DocumentErased && !r.Body.Has("node"):
 		return srv.checkErasureOrder(view, r)
+	case r.Type == rectype.CorrectionWithdrawn || r.Type == rectype.CorrectionAmended:
+		return checkCorrection(view, r)
 	}
 	return nil, nil
+}
+
+// checkCorrection rejects a withdrawal or amendment that every reader would ignore.
+func checkCorrection(view *log.View, r *record.Record) (refusal, err error) {
+	target, _, err := recordAt(view, r.Body.Get("target").Str)
+	if fault.Code(err) == "no_record" || err == nil && target.Vehicle() != r.Vehicle() {
+		return nil, nil // the state machine checks references, and the target may be earlier in the same submission
+	}
+	if err != nil {
+		return nil, err
+	}
+	return effective.Check(r, target), nil
 }
 
 // checkErasureOrder limits an arbitrator to erasing its own documents and the documents of cases assigned to it.

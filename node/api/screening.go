@@ -151,5 +151,5 @@ func (d *screening) checkQuota(r *record.Record) (refused, err error) {
 }
 
 func isTelematics(r *record.Record) bool {
-	return r.Type == rectype.OdometerReading && r.Body.Get("source").Str == "telematics"
+	return rectype.IsReading(r.Type) && r.Body.Get("source").Str == "telematics"
 }

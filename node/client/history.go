@@ -180,7 +180,8 @@ func (a *HistoryAnswer) InFleet(v *fleet.Vehicle) error {
 	if err != nil {
 		return err
 	}
-	v.Entries, v.Workshop = EntriesOf(results, a.Subject), EntriesOf(results, "workshop/"+v.VIN)
+	current := m.InForce(results)
+	v.Entries, v.Workshop = EntriesOf(current, a.Subject), EntriesOf(current, "workshop/"+v.VIN)
 	v.Answers, v.Judged, v.Cases = m.Answers, m.Judgement, m.Cases
 	v.Verdict, v.Meaning, v.Results, v.Unattended = a.BuyersAnswer(m, results, ""), m, results, a.Unattended
 	return nil

@@ -72,7 +72,8 @@ func (h *Vehicle) WithClaim(claim *record.Record) (*answers.Answers, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := answers.Input{VIN: strings.TrimPrefix(h.Answer.Subject, "vehicle/"), Entries: EntriesOf(h.Results, h.Answer.Subject), Judgement: m.Judgement, AsOf: m.AsOf}
-	in.Workshop = append(EntriesOf(h.Results, "workshop/"+strings.TrimPrefix(h.Answer.Subject, "vehicle/")), judge.Entry{Record: claim})
+	current := m.InForce(h.Results)
+	in := answers.Input{VIN: strings.TrimPrefix(h.Answer.Subject, "vehicle/"), Entries: EntriesOf(current, h.Answer.Subject), Judgement: m.Judgement, AsOf: m.AsOf}
+	in.Workshop = append(EntriesOf(current, "workshop/"+strings.TrimPrefix(h.Answer.Subject, "vehicle/")), judge.Entry{Record: claim})
 	return answers.Of(&in), nil
 }

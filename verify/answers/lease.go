@@ -26,7 +26,7 @@ func (h *history) leases() (out []Lease) {
 	var from mileage
 	open := false
 	returned := map[string]string{} // maps a day to the hash of that day's lease_end reading
-	for _, r := range h.of(rectype.OdometerReading) {
+	for _, r := range h.of(rectype.OdometerReading, rectype.OdometerReading2) {
 		if r.Body.Get("purpose").Str == "lease_end" {
 			returned[r.day] = r.hash
 		}

@@ -19,6 +19,7 @@ type car struct {
 	question Question
 	today    int64 // the reader's date, in days since 1970
 	meaning  *verify.Meaning
+	current  []verify.Result // the records in force
 	analysis *mileage.Analysis
 	readings map[string]*judge.Reading // keyed by leaf hash
 	total    *mileage.Total            // minimum distance that the car has covered; may be nil
@@ -32,7 +33,7 @@ type car struct {
 func newCar(r *verify.Report, q Question) *car {
 	c := &car{
 		formatter: newFormatter(r, q), question: q, today: mileage.Day(q.Now.UTC()), meaning: r.Found,
-		readings: map[string]*judge.Reading{},
+		current: r.Found.InForce(r.Results), readings: map[string]*judge.Reading{},
 	}
 	var dashboard *mileage.Dashboard
 	if q.Dashboard != nil {

@@ -28,7 +28,7 @@ type damage struct {
 // matched with the same insurer's latest unrepaired damage of the same severity. Any other repair implies a further loss.
 func (c *car) damages() (all []damage) {
 	var events []*record.Record
-	for _, e := range c.report.Results {
+	for _, e := range c.current {
 		if e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == rectype.InsuranceEvent {
 			events = append(events, e.Record)
 		}

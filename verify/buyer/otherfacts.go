@@ -200,8 +200,8 @@ func (c *car) inspectionFacts() []Beside {
 // Otherwise a seller could hide a failure.
 func (c *car) overruledInspection(latest string) (failed *record.Record) {
 	var results []*verify.Result
-	for i := range c.report.Results {
-		if e := &c.report.Results[i]; e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == rectype.InspectionResult {
+	for i := range c.current {
+		if e := &c.current[i]; e.Subject == c.report.Subject && e.Record != nil && e.Record.Type == rectype.InspectionResult {
 			results = append(results, e)
 		}
 	}

@@ -31,7 +31,7 @@ func rank(e *verify.Result) int {
 	if e.Record == nil {
 		return rankEvent
 	}
-	if e.Record.Type == rectype.OdometerReading {
+	if rectype.IsReading(e.Record.Type) {
 		return rankReading
 	}
 	if rank, ok := workshopRanks[e.Record.Type]; ok {

@@ -114,7 +114,7 @@ func (m *move) target(hash string) Target {
 	}
 	t.Type, t.Author = r.Type, Party{r.Author, r.Actor}
 	switch r.Type {
-	case rectype.OdometerReading, rectype.OdometerReplaced, rectype.OdometerRollover:
+	case rectype.OdometerReading, rectype.OdometerReading2, rectype.OdometerReplaced, rectype.OdometerRollover:
 		t.Reading = hash
 	case rectype.CorrectionRequested:
 		t.Decided = hash
@@ -385,6 +385,10 @@ func needFindings(m *move, _ string) error {
 		}
 		t := m.c.Targets[j]
 		found[t.Hash] = true
+		if f.Has("effective") && t.Type == rectype.OdometerReading2 { // verifiers that do not know the type refuse this too
+			return missing("finding", at+".effective", "a decision cannot state corrected values for this type").
+				WithHint("its author can amend the reading, and a decision can confirm the amendment")
+		}
 		if f.Has("effective") && (f.Get("finding").Str != "not_actual" || t.Reading == "" && t.Type != "" || t.odometerChange()) {
 			return missing("finding", at+".effective", "corrected values are allowed only for a reading whose finding is not_actual")
 		}

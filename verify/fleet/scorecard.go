@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
@@ -74,7 +75,7 @@ func Score(m *verify.Meaning, results []verify.Result, unattended []verify.Unatt
 	}
 	t := Scorecard{}
 	for _, e := range results {
-		if e.Record == nil || e.Record.Type != rectype.OdometerReading {
+		if e.Record == nil || !rectype.IsReading(e.Record.Type) || effective.StandsFor(e.Record) != "" {
 			continue
 		}
 		hash, row := verify.Hex(e.Hash), t.row(e.Record.Author)

@@ -151,7 +151,7 @@ func TestReadingsThatDoNotCount(t *testing.T) {
 		row{day: 0, value: 1_000},
 		row{day: 1, result: "unreadable"}, row{day: 2, result: "no_odometer"},
 		row{day: 3, value: 900_000, source: "estimate"},
-		row{day: 4, value: 2_000_000}, row{day: 5, value: -1}, row{day: 6, value: 5, unit: "YRD"},
+		row{day: 4, value: 10_000_000}, row{day: 5, value: -1}, row{day: 6, value: 5, unit: "YRD"},
 		row{day: 7, value: 2_000},
 	))
 	want := []string{Judged, Unreadable, NoOdometer, NotWeighed, OutOfRange, OutOfRange, OutOfRange, Judged}

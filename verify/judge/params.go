@@ -2,7 +2,6 @@ package judge
 
 import (
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/record"
 )
 
 // Lengths are stored in whole millimetres, so that a mile can be represented exactly. Durations are stored in whole
@@ -15,7 +14,7 @@ const (
 	daySeconds  = 86_400
 	yearSeconds = 365 * daySeconds
 
-	maxValue = record.MaxOdometer
+	maxValue = scalar.MaxReading
 )
 
 // Params holds the judgement's parameters under one version of the rules. docs/reference/judgement.md gives the

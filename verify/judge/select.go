@@ -17,7 +17,7 @@ func (q *inquiry) gather() {
 			q.withheld++
 		case e.Record.Type == rectype.VehicleCreated && q.created == nil:
 			q.created = e
-		case e.Record.Type == rectype.OdometerReading:
+		case rectype.IsReading(e.Record.Type):
 			r := &point{Reading: Reading{Hash: e.Hash, Index: e.Index}, entry: e}
 			r.enter(&q.p, e.Record)
 			q.add(r)

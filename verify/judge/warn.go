@@ -51,7 +51,7 @@ func Warn(h *History, r *record.Record, p Params) []Warning {
 			ws = append(ws, w)
 		}
 	}
-	if r.Type == rectype.OdometerReading {
+	if rectype.IsReading(r.Type) {
 		reading := recbody.ReadingOf(r.Body)
 		if v := reading.Value; reading.Result == "read" && (v == 0 || v == 1 || v == 999_999) {
 			ws = append(ws, Warning{Code: WarnSentinel, Text: fmt.Sprintf("%d looks like a default, not like a mileage", v)})

@@ -131,6 +131,8 @@ var caseErrors = Section{Title: "Cases: corrections and disputes",
 			"add evidence to that case, or wait for its decision"},
 		{"case_repeated", refused, 0, "the same claim has already been rejected", "open a dispute about the decision"},
 		{"case_full", refused, 0, "too many decisions are in force for one reading, or the case has had too many rounds", ""},
+		{"not_correctable", refused, 0, "records of this type cannot be withdrawn or amended", "see the hint for the remedy"},
+		{"not_author", refused, 0, "only its author can withdraw or amend an entry", "ask the author, or dispute the entry"},
 		{"no_change", refused, 0, "the requested change is already in effect", "check the current history"},
 		{"window_closed", refused, 0, "the deadline for this step has passed", "see the hint for the remaining options"},
 	}}

@@ -83,7 +83,7 @@ func (c *Harness) BadRecords() []Request {
 		{"an unknown field in the body", c.altered(`"unit":"KMT"`, `"surprise":1,"unit":"KMT"`), "field"},
 		{"a number given as a string", c.altered("50000", `"50000"`), "field"},
 		{"a negative odometer", c.altered("50000", "-50000"), "field"},
-		{"an unknown type", c.altered(rectype.OdometerReading, "odometer.reading/2"), "unknown_type"},
+		{"an unknown type", c.altered(rectype.OdometerReading, "odometer.reading/9"), "unknown_type"},
 		{"an event in the future", c.Sign(future), "future"},
 		{"signed tomorrow", c.Sign(captured), "future"},
 		{"another log's record", c.Sign(origin), "origin"},

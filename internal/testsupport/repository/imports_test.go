@@ -20,8 +20,8 @@ var layers = order{
 	// names to node, so it is under internal but belongs to the node's layer.
 	{"node", "internal/importing"},
 	{"log"},
-	{"verify"},
-	{"record", "internal/recbody"}, // recbody reads record/jcs values, and is not public
+	{"verify", "internal/effective"}, // the desk and the commands also need the effective history, which is not public
+	{"record", "internal/recbody"},   // recbody reads record/jcs values, and is not public
 	{"internal"},
 	{"certs"},
 }
