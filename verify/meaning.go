@@ -77,6 +77,7 @@ func Mean(k *Known) *Meaning {
 		}
 	}
 	m.markEffects(records)
+	m.markChanges(k)
 	open := map[string]bool{} // true if the reading's dispute is known to be open
 	for i := range k.Cases {
 		for _, r := range k.Cases[i].Readings {

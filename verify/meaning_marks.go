@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/record"
@@ -9,6 +10,7 @@ import (
 )
 
 // Mark codes annotate a record in addition to its verdict. A mark does not mean that the record is false.
+// docs/reference/corrections.md lists the further codes for withdrawals, amendments and findings.
 const (
 	MarkLate         = "late"         // logged later than the rules expect
 	MarkVeryLate     = "very_late"    // logged much later than expected
@@ -32,7 +34,7 @@ type Mark struct {
 	Index   uint64 // log index of the deciding record
 	Author  string // author of the deciding record; "" if that record is withheld
 	Unclear bool   // set on MarkDisputed if withheld records may have ended the dispute
-	Reason  string // reason for MarkExcluded: not_actual, duplicate or wrong_vehicle
+	Reason  string // reason for MarkExcluded: not_actual, duplicate, wrong_vehicle or withdrawn
 
 	Entered   *judge.Value // original value of a corrected reading
 	Effective *judge.Value // effective value of a corrected, reattributed or admitted reading
@@ -95,6 +97,27 @@ func (m *Meaning) markEffects(records map[string]*record.Record) {
 			if r := readings[e.By]; r != nil {
 				mark.Code, mark.Effective = MarkAdmitted, &r.Effective
 				m.mark(e.By, mark)
+			}
+		}
+	}
+}
+
+// markChanges marks the entries that were corrected or decided, and those other than readings that are in dispute.
+func (m *Meaning) markChanges(k *Known) {
+	for _, e := range slices.Concat(k.Entries, k.Workshop) {
+		for _, r := range m.Effective.Remarks(e.Hash) {
+			m.mark(e.Hash, Mark{Code: r.Code, By: r.By, Case: r.Case, Index: r.Index, Author: r.Author})
+		}
+	}
+	marked := slices.Clone(k.Disputed)
+	for _, s := range k.Cases {
+		if s.Kind != "dispute" || !s.Open || s.State == "decided" {
+			continue
+		}
+		for _, target := range s.Targets {
+			if m.Effective.Entry(target) != nil && !slices.Contains(marked, target) {
+				marked = append(marked, target)
+				m.mark(target, Mark{Code: MarkDisputed, Unclear: s.Unclear})
 			}
 		}
 	}

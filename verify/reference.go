@@ -14,6 +14,10 @@ import (
 // CheckReference validates a reference in r, which must have passed Check. The argument other is the referenced
 // record, or nil if it does not exist. The caller ensures that the referenced record precedes r.
 func (a *Authority) CheckReference(r *record.Record, ref record.Reference, other *record.Record) error {
+	if other != nil && other.Type == rectype.OdometerReading2 && ref.Type == rectype.OdometerReading && concerns(other, r.Vehicle()) {
+		return fault.New("reference", ref.At, ref.Hash+" is an "+other.Type+", which this type can cite only through a stand-in").
+			WithHint("`milepost record new --submit` writes the stand-in; docs/reference/corrections.md describes it")
+	}
 	if other == nil || ref.Type != "" && other.Type != ref.Type || r.Vehicle() == "" || !concerns(other, r.Vehicle()) {
 		return noReference(r, ref)
 	}

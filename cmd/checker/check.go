@@ -90,7 +90,7 @@ func (r request) parse() (opt verify.Options, q buyer.Question, refusal *answer)
 	}
 	if strings.TrimSpace(r.dashboard) != "" {
 		d, ok := scalar.ParseDistance(r.dashboard)
-		if !ok || d.Value > record.MaxOdometer {
+		if !ok || d.Value > scalar.MaxReading {
 			return opt, q, &answer{Error: lang.Text("check.dashboard_invalid", nil)}
 		}
 		q.Dashboard, q.DashboardUnit = &d.Value, cmp.Or(d.Unit, r.unit)
@@ -168,8 +168,8 @@ func carName(r *verify.Report, lang locale.Language) string {
 		vin = "…" + vin[11:]
 	}
 	args := locale.Args{"vin": locale.Verbatim(vin)}
-	for i := range r.Results {
-		if c := r.Results[i].Record; c != nil && c.Type == rectype.VehicleCreated && c.Vehicle() == r.Subject {
+	for _, e := range r.Found.InForce(r.Results) {
+		if c := e.Record; c != nil && c.Type == rectype.VehicleCreated && c.Vehicle() == r.Subject {
 			args["model"] = locale.Verbatim(c.Body.Get("make").Str + " " + c.Body.Get("model").Str)
 			return lang.Text("check.car", args)
 		}

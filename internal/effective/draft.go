@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -32,7 +33,7 @@ func (e *Entry) Withdrawal(reason string) Draft {
 func (e *Entry) Amendment(reason string, replacement jcs.Value, eventTime time.Time) Draft {
 	recordType := e.Original.Type
 	if rectype.IsReading(recordType) {
-		recordType = ReadingType(replacement)
+		recordType = recbody.ReadingType(replacement)
 	}
 	for _, ref := range e.Original.References() { // name stand-ins again, as the original does
 		if field := topField(ref); sameValue(replacement.Get(field), e.latest.Body.Get(field)) {
@@ -74,7 +75,7 @@ func (h *History) Try(member string, d Draft, now time.Time) (Outcome, error) {
 	}
 	after := Of(in)
 	c := after.corrections[hash]
-	if c.Version == nil && e.Current == nil || c.Version != nil && e.Current != nil && sameStatement(after.resolved(c.Version), e.Current) {
+	if c.Version == nil && e.Current == nil || c.Version != nil && e.Current != nil && sameStatement(after.Resolved(c.Version), e.Current) {
 		return "", fault.New("no_change", "body", "the correction would not change the entry")
 	}
 	return c.Outcome, nil

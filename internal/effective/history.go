@@ -101,6 +101,27 @@ func (h *History) Correction(hash string) *Correction {
 	return h.corrections[hash]
 }
 
+// Versions returns the original and every amended version that took effect. It returns nil if the entry is nil.
+func (e *Entry) Versions() (all []*record.Record) {
+	if e == nil {
+		return nil
+	}
+	all = append(all, e.Original)
+	for _, c := range e.Corrections {
+		if c.Version != nil && c.Outcome.TakesEffect() {
+			all = append(all, c.Version)
+		}
+	}
+	return all
+}
+
+// Excused reports whether the original version was evidently an error, or a third party found it to be one. Otherwise
+// the author's word is the only evidence against it.
+func (e *Entry) Excused() bool {
+	promptly := func(c *Correction) bool { return c.prompt && c.Outcome.TakesEffect() }
+	return e.State != Unchanged && (e.settled || slices.ContainsFunc(e.Corrections, promptly))
+}
+
 // Changed lists the entries that were changed, or that their author or a third party tried to change, in log order.
 func (h *History) Changed() (all []*Entry) {
 	if h == nil {
@@ -162,6 +183,10 @@ func (h *History) versions(logged []judge.Entry, version func(string, *record.Re
 }
 
 func hasMileage(r *record.Record) bool { return rectype.IsReading(r.Type) && r.Body.Has("value") }
+
+func isOdometerEvent(r *record.Record) bool {
+	return r.Type == rectype.OdometerReplaced || r.Type == rectype.OdometerRollover
+}
 
 func isCorrection(r *record.Record) bool {
 	return r.Type == rectype.CorrectionWithdrawn || r.Type == rectype.CorrectionAmended

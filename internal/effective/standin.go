@@ -15,31 +15,40 @@ import (
 // standInCode marks a stand-in in the field "confirmed".
 const standInCode = "stand_in"
 
-// ReadingType returns the version of odometer.reading that a body needs. It prefers version 1, which every verifier knows.
-func ReadingType(body jcs.Value) string {
-	if max(body.Get("value").Int, body.Get("ecu_km").Int) > record.MaxOdometer {
-		return rectype.OdometerReading2
-	}
-	return rectype.OdometerReading
-}
-
-// StandIn returns the body of the stand-in for a reading's body. The stand-in's envelope must have the reading's leaf
-// hash as the only element of "refs".
-func StandIn(reading jcs.Value) jcs.Value {
-	return jcs.Make().With("confirmed", jcs.Texts([]string{standInCode})).With("result", jcs.Text("unreadable")).
+// StandIn turns an envelope into the stand-in for the reading with the given body and leaf hash.
+func StandIn(d record.Draft, reading jcs.Value, hash string) record.Draft {
+	d.Type, d.More = rectype.OdometerReading, []jcs.Field{{Name: "refs", Value: jcs.Texts([]string{hash})}}
+	d.Body = jcs.Make().With("confirmed", jcs.Texts([]string{standInCode})).With("result", jcs.Text("unreadable")).
 		With("purpose", reading.Get("purpose")).With("source", reading.Get("source"))
+	return d
 }
 
 // StandsFor returns the leaf hash that a stand-in refers to, or "" for any other record.
 func StandsFor(r *record.Record) string {
-	if r.Type != rectype.OdometerReading || r.Body.Has("value") || r.Body.Has("ecu_km") {
+	if !IsStandIn(r.Type, r.Body) {
 		return ""
 	}
-	refs := r.Envelope.Get("refs").List
-	if len(refs) != 1 || !slices.Contains(r.Body.Get("confirmed").Strings(), standInCode) {
-		return ""
+	if refs := r.Envelope.Get("refs").List; len(refs) == 1 {
+		return refs[0].Str
 	}
-	return refs[0].Str
+	return ""
+}
+
+// IsStandIn reports whether a body has the form of a stand-in.
+func IsStandIn(recordType string, body jcs.Value) bool {
+	return recordType == rectype.OdometerReading && !body.Has("value") && !body.Has("ecu_km") &&
+		slices.Contains(body.Get("confirmed").Strings(), standInCode)
+}
+
+// CitedReadings lists the fields in which a body cites a reading, and may therefore need a stand-in. The target of a
+// correction request is not among them.
+func CitedReadings(def *record.Type, body jcs.Value) (fields []string) {
+	for _, f := range def.Body {
+		if ref, _ := f.Kind.(record.Ref); ref.Type == rectype.OdometerReading && f.Name != "target" && body.Has(f.Name) {
+			fields = append(fields, f.Name)
+		}
+	}
+	return fields
 }
 
 // findStandIns identifies the stand-ins. One that names no earlier reading of version 2 remains an unreadable reading.
@@ -61,13 +70,14 @@ func (h *History) replaceStandIns() {
 	}
 	for i := range h.entries {
 		e := &h.entries[i]
-		if e.latest = h.resolved(e.latest); e.Current != nil {
+		if e.latest = h.Resolved(e.latest); e.Current != nil {
 			e.Current = e.latest
 		}
 	}
 }
 
-func (h *History) resolved(r *record.Record) *record.Record {
+// Resolved returns a record that cites readings instead of their stand-ins.
+func (h *History) Resolved(r *record.Record) *record.Record {
 	for _, ref := range r.References() {
 		if cited := h.byHash[ref.Hash]; cited != nil && cited.StandsFor != "" && ref.Type == rectype.OdometerReading {
 			version := *r

@@ -22,6 +22,7 @@ type Correction struct {
 	Outcome Outcome
 	Finding *Finding // the arbitrator's finding on the correction itself; nil if there is none
 
+	prompt      bool   // logged within correction_self_hours of the entry
 	effectiveAt uint64 // log index of the record that made the correction take effect
 }
 
@@ -86,6 +87,7 @@ func (h *History) correctionOf(logged *Entry) *Correction {
 		return c
 	}
 	c.Target, c.Version = target, amendedVersion(c.Record, target.Original)
+	c.prompt = c.Time-target.Time <= h.bound("correction_self_hours")*time.Hour.Milliseconds()
 	target.Corrections = append(target.Corrections, c)
 	return c
 }
@@ -177,12 +179,15 @@ func sameValue(a, b jcs.Value) bool {
 	return a.Kind == b.Kind && (a.Kind == 0 || slices.Equal(a.Bytes(), b.Bytes()))
 }
 
-// effects returns the effects of cases together with those of the corrections of readings, in log order. It omits the
-// exclusion of a record that is in force again.
+// effects returns the effects of cases together with those of the corrections of readings and of the findings that
+// confirm a replacement or rollover, in log order. It omits the exclusion of a record that is in force again.
 func (h *History) effects() []cases.Effect {
 	all := slices.Clone(h.in.Effects)
 	for i := range h.entries {
 		e := &h.entries[i]
+		if f := e.Finding; f != nil && f.True && e.Current != nil && isOdometerEvent(e.Original) {
+			all = append(all, cases.Effect{Target: e.Hash, By: f.Decision, Case: f.Case, Index: f.Index, Kind: cases.Confirmed})
+		}
 		if !hasMileage(e.Original) {
 			continue
 		}

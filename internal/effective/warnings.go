@@ -67,9 +67,9 @@ func (h *History) assess(c *Correction) Outcome {
 		return NeedsDecision
 	case warningFields(e.latest) == nil, amends && len(changedWarnings(e.Current, c.Version)) == 0:
 		return Routine
-	case age <= time.Duration(h.bound("correction_self_hours"))*time.Hour:
+	case c.prompt:
 		return Prompt
-	case !amends || e.State != Unchanged || !onlyMileageChanges(e.Current, c.Version):
+	case !amends || e.State != Unchanged || !onlyMileageChanges(e.Current, c.Version) || h.restartedBefore(c):
 		return NeedsDecision
 	case age <= time.Duration(h.bound("correction_self_window"))*24*time.Hour && raises(e.Current, c.Version):
 		return Higher
@@ -77,6 +77,15 @@ func (h *History) assess(c *Correction) Outcome {
 		return TypingError
 	}
 	return NeedsDecision
+}
+
+// restartedBefore reports whether a replacement or rollover was logged before a correction. Mileages may then belong to
+// different odometers: none is evidently wrong, and raising one can lower the total distance.
+func (h *History) restartedBefore(c *Correction) bool {
+	return slices.ContainsFunc(h.entries, func(e Entry) bool {
+		return e.Index < c.Index && e.Current != nil &&
+			(isOdometerEvent(e.Current) || e.Current.Body.Get("purpose").Str == "after_replacement")
+	})
 }
 
 func (h *History) bound(name string) int64 {

@@ -7,6 +7,7 @@ package recbody
 
 import (
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -25,6 +26,14 @@ func ReadingOf(body jcs.Value) Reading {
 		HasValue: body.Has("value"), Value: body.Get("value").Int,
 		Unit: body.Get("unit").Str, Precision: body.Get("precision").Str,
 	}
+}
+
+// ReadingType returns the version of odometer.reading that a body needs. It prefers version 1, which every verifier knows.
+func ReadingType(body jcs.Value) string {
+	if max(body.Get("value").Int, body.Get("ecu_km").Int) > scalar.MaxOdometer {
+		return rectype.OdometerReading2
+	}
+	return rectype.OdometerReading
 }
 
 // ReadingIn returns the reading that a record of any type contains or, like an external document, quotes.

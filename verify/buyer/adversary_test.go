@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/testsupport/simulate"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify/buyer"
@@ -31,6 +32,7 @@ func TestBackdatingNeverImprovesAnAnswer_Long(t *testing.T) {
 				forged = forged.Clone()
 				forged.Now = forged.Now.AddDate(0, 0, adversary.Rand.IntN(2))
 				adversary.Move(forged)
+				correctOwn(&adversary, forged)
 				honest.Now = forged.Now
 				if gain := simulate.Compare(honest.Answer(s.question), forged.Answer(s.question)); gain != (simulate.Gain{}) {
 					t.Fatalf("seed %d gained %+v with\n%s", seed, gain, describe(forged))
@@ -45,6 +47,52 @@ func TestBackdatingNeverImprovesAnAnswer_Long(t *testing.T) {
 			}
 		}
 	})
+}
+
+// correctOwn sometimes lets the adversary correct one of its own records, which it may do promptly.
+func correctOwn(adversary *simulate.Adversary, h *simulate.History) {
+	trial := h.Clone()
+	hash := adversary.Correct(trial)
+	c := trial.Report().Found.Effective.Correction(hash)
+	if c != nil && c.Target != nil && c.Target.Time > today.UnixMilli() {
+		*h = *trial
+	}
+}
+
+// A month after an entry, no withdrawal or amendment by any member improves the answer or removes a warning. The only
+// exception is a typing error to which the verdict had already objected.
+func TestCorrectionsDoNotCleanAHistory(t *testing.T) {
+	t.Parallel()
+	eachScenario(t, func(t *testing.T, _, steps string) {
+		s := newScenario(t, steps, 0)
+		for seed := range uint64(*attempts / 3) {
+			adversary := simulate.Adversary{Rand: rand.New(rand.NewPCG(seed, uint64(len(steps)))), Members: []string{"stranger"}}
+			h := s.history.Clone()
+			h.Now = today.AddDate(0, 0, 30)
+			before := h.Answer(s.question)
+			for range 4 {
+				hash := adversary.Correct(h)
+				after := h.Answer(s.question)
+				if c := after.Meaning().Effective.Correction(hash); c != nil && c.Outcome == effective.TypingError && before.State != buyer.Yes {
+					before = after
+					continue
+				}
+				if gain := simulate.Compare(before, after); gain != (simulate.Gain{}) || warnings(after) < warnings(before) {
+					t.Fatalf("seed %d gained %+v, %v from %v with\n%s", seed, gain, after.Beside, before.Beside, describe(h))
+				}
+			}
+		}
+	})
+}
+
+// warnings counts the warnings beside the verdict, except for an expired inspection, which ceases to exist with its test.
+func warnings(a *buyer.Answer) (count int) {
+	for _, fact := range a.Beside {
+		if fact.Sign != buyer.Good && fact.Code != "inspection_over" && fact.Code != "inspection_passed" && fact.Code != "inspection_valid" {
+			count++
+		}
+	}
+	return count
 }
 
 func describe(h *simulate.History) string {

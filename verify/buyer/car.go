@@ -150,7 +150,7 @@ func (f formatter) legalName(member string) locale.Verbatim {
 	return locale.Verbatim(member)
 }
 
-// result returns the record with the given leaf hash, or nil if that record is absent or withheld.
+// result returns the logged record with the given leaf hash, or nil if that record is absent or withheld.
 func (f formatter) result(hash string) *verify.Result {
 	for i := range f.report.Results {
 		if e := &f.report.Results[i]; e.Record != nil && verify.Hex(e.Hash) == hash {

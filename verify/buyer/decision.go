@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -16,11 +17,10 @@ import (
 // decidedRollback reports an arbitrator's finding that the odometer was wound back. The finding survives later
 // corrections, and is removed only if the decision is reversed.
 func (c *car) decidedRollback() *finding {
-	rollbacks, reversed := cases.RolledBack(c.meaning.Cases), reversedDecisions(c.meaning.Cases)
-	for i := range c.meaning.Cases {
-		s := &c.meaning.Cases[i]
-		d := inForce(s)
-		if d == nil || !slices.Contains(rollbacks, s.Case) || reversed[d.Hash] || !c.foundTooLow(d) {
+	rollbacks := cases.RolledBack(c.meaning.Cases)
+	for _, decision := range slices.Backward(effective.Decisions(c.meaning.Cases)) {
+		s, d := decision.Dispute, decision.Decision
+		if !slices.Contains(rollbacks, s.Case) || !c.foundTooLow(d) {
 			continue
 		}
 		f := newFinding(No, "turned_back", locale.Args{"date": logDate(d.Time), "author": c.legalName(s.Arbitrator)})
@@ -54,35 +54,6 @@ func (c *car) shortfall() int64 {
 	return max(0, c.total.Distance()-last.Value*judge.Length(last.Unit))
 }
 
-// inForce returns the decision that currently applies in a case. An appeal that upholds a decision leaves it in force.
-func inForce(s *cases.Status) *cases.Decision {
-	for i := range slices.Backward(s.Decisions) {
-		if d := &s.Decisions[i]; d.Outcome != "upheld" {
-			return d
-		}
-	}
-	return nil
-}
-
-// reversedDecisions returns the leaf hashes of the records that a later decision found to be false. It ignores
-// decisions that have themselves been reversed.
-func reversedDecisions(statuses []cases.Status) map[string]bool {
-	var all []*cases.Decision
-	for i := range statuses {
-		if d := inForce(&statuses[i]); d != nil {
-			all = append(all, d)
-		}
-	}
-	slices.SortFunc(all, func(a, b *cases.Decision) int { return cmp.Compare(b.Index, a.Index) })
-	reversed := map[string]bool{}
-	for _, d := range all {
-		for target, finding := range d.Finding {
-			reversed[target] = reversed[target] || finding == "not_actual" && !reversed[d.Hash]
-		}
-	}
-	return reversed
-}
-
 // foundTooLow reports whether a decision found that a reading was too low. Such a decision either raises the
 // reading, or excludes a reading that is lower than an earlier reading.
 func (c *car) foundTooLow(d *cases.Decision) bool {
@@ -91,15 +62,15 @@ func (c *car) foundTooLow(d *cases.Decision) bool {
 		if finding != "not_actual" || r == nil {
 			continue
 		}
-		entered, effective := mileage.Length(r.Entered), decidedValue(c.result(d.Hash), target)
-		decided := judge.Value{Value: r.Entered.Value, Unit: cmp.Or(effective.Get("unit").Str, r.Entered.Unit)}
-		if effective.Has("value") {
-			decided.Value = effective.Get("value").Int
+		entered, values := mileage.Length(r.Entered), decidedValue(c.result(d.Hash), target)
+		decided := judge.Value{Value: r.Entered.Value, Unit: cmp.Or(values.Get("unit").Str, r.Entered.Unit)}
+		if values.Has("value") {
+			decided.Value = values.Get("value").Int
 		}
 		higherBefore := func(o *judge.Reading) bool {
 			return o.Status == judge.Judged && o.Day < r.Day && o.X > entered+r.Offset()
 		}
-		if mileage.Length(decided) > entered || !effective.Has("value") && !effective.Has("unit") && c.last(higherBefore) != nil {
+		if mileage.Length(decided) > entered || !values.Has("value") && !values.Has("unit") && c.last(higherBefore) != nil {
 			return true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
@@ -18,7 +19,7 @@ import (
 type Event struct {
 	Day, Mileage, What, Who string
 	Marks                   []Note
-	Records                 []*verify.Result // the first record determines Day
+	Records                 []*verify.Result // the first record determines Day; amended entries other than readings are in their current version
 	Details                 []string         // work done, defects found and other particulars
 }
 
@@ -72,7 +73,7 @@ func (a *Answer) History() (all []Event) {
 
 // event describes the records of one visit. The map holds the reason for each record that was not counted.
 func (f formatter) event(records []*verify.Result, uncounted map[string]string) Event {
-	first := records[0]
+	first, history := records[0], f.report.Found.Effective
 	out := Event{Records: records, Day: locale.ShortDate(eventTime(first)).Format(f.lang)}
 	if first.Record == nil {
 		out.What, out.Marks = f.lang.T("event.withheld"), []Note{{Warn, f.lang.T("note.withheld")}}
@@ -83,6 +84,9 @@ func (f formatter) event(records []*verify.Result, uncounted map[string]string) 
 	}
 	var titles, details []string
 	for _, e := range records {
+		if companionOf(history, e) != "" {
+			continue // the notes on the entry describe its corrections
+		}
 		described, mileage := f.describe(e.Record), f.mileage(e.Record)
 		out.Mileage = cmp.Or(out.Mileage, mileage)
 		switch {
@@ -143,8 +147,22 @@ func (f formatter) notes(e *verify.Result) (all []Note) {
 		switch mark.Code {
 		case verify.MarkCorrected:
 			add(Warn, "note.corrected", locale.Args{"reading": f.value(*mark.Effective)})
-		case verify.MarkExcluded, verify.MarkDisputed, verify.MarkContradicts:
+		case verify.MarkExcluded:
+			if mark.By == mark.Case && mark.By != "" {
+				add(Warn, "note.withdrawn.reading", nil)
+			} else {
+				add(Warn, "note.excluded", nil)
+			}
+		case verify.MarkDisputed, verify.MarkContradicts:
 			add(Warn, "note."+mark.Code, nil)
+		case effective.RemarkAmended: // the list shows the current version
+			add(Warn, "note.amended.from", locale.Args{"version": locale.Verbatim(effective.Summary(m.Effective.Entry(hash).Original, f.lang))})
+		case effective.RemarkFoundTrue:
+			all = append(all, Note{Good, m.Effective.Explain(hash, mark.Code, f.lang)})
+		default:
+			if text := m.Effective.Explain(hash, mark.Code, f.lang); text != "" {
+				all = append(all, Note{Warn, text})
+			}
 		}
 	}
 	switch {

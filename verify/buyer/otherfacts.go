@@ -40,7 +40,7 @@ func (c *car) stolen() *finding {
 		case "theft", "stolen":
 			open, claimed = append(open, m), false
 		case "recovered":
-			e := c.result(m.Record)
+			e := c.result(m.Record) // an amendment never changes the type
 			byInsurer := e != nil && e.Record.Type == rectype.InsuranceEvent
 			open = slices.DeleteFunc(open, func(theft answers.Mark) bool { return byInsurer || theft.Author == m.Author })
 			claimed = true

@@ -51,6 +51,12 @@ func newScenario(t *testing.T, steps string, salt uint64) *scenario {
 		case "withdraw":
 			withdrawal := cases.Effect{Target: s.hashes[d.Value], By: "own", Case: "own", Kind: cases.Excluded, Reason: "duplicate"}
 			s.history.Effects = append(s.history.Effects, withdrawal)
+		case "retract", "amend":
+			s.correct(t, words)
+		case "strike":
+			s.decide(s.hashes[d.Value], "not_actual")
+		case "uphold":
+			s.decide(s.hashes[d.Value], "actual")
 		case "confirm":
 			s.confirm(s.hashes[d.Value])
 		case "says":
@@ -101,9 +107,33 @@ func (s *scenario) record(t *testing.T, words []string) {
 // confirm adds an arbitrator's finding that a record is actual.
 func (s *scenario) confirm(hash string) {
 	s.history.Effects = append(s.history.Effects, cases.Effect{Target: hash, By: "decision", Case: "dispute", Kind: cases.Confirmed})
+	s.decide(hash, "actual")
+}
+
+// decide adds a finding without an effect, as the case rules do for every record but a reading.
+func (s *scenario) decide(hash, finding string) {
+	decision := cases.Decision{Hash: "decision", Index: uint64(len(s.hashes)), Finding: map[string]string{hash: finding}}
 	s.history.Cases = append(s.history.Cases, cases.Status{
-		Kind: "dispute", Targets: []string{hash}, Decisions: []cases.Decision{{Finding: map[string]string{hash: "actual"}}},
+		Case: "dispute", Kind: "dispute", Targets: []string{hash}, Decisions: []cases.Decision{decision},
 	})
+}
+
+// correct adds the withdrawal or the amendment of a record by its author. An amendment changes the mileage.
+func (s *scenario) correct(t *testing.T, words []string) {
+	position, err := strconv.Atoi(words[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	entry := s.history.Report().Found.Effective.Entry(s.hashes[position])
+	r, draft := entry.Original, entry.Withdrawal("other")
+	if d, _ := scalar.ParseDistance(words[len(words)-1]); words[0] == "amend" {
+		body := r.Body.With("value", jcs.Number(d.Value))
+		if r.Body.Has("reading") {
+			body = r.Body.With("reading", r.Body.Get("reading").With("value", jcs.Number(d.Value)))
+		}
+		draft = entry.Amendment("entry_error", body, r.EventTime)
+	}
+	s.hashes = append(s.hashes, s.history.Add(r.Author, today, draft.Type, draft.Body))
 }
 
 // eachScenario runs a parallel subtest for each case. Its arguments are the expected state and code, and the steps.

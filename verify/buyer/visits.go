@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -79,11 +80,16 @@ func (g groups) join(e, other *verify.Result) {
 // author: those that cite the same reading, together with the author's other workshop records of that day.
 func visits(r *verify.Report) (entries [][]*verify.Result) {
 	var own, disclosed []*verify.Result
+	history, companions := r.Found.Effective, map[string][]*verify.Result{}
 	for i := range r.Results {
-		if e := &r.Results[i]; e.Subject == r.Subject {
-			if own = append(own, e); e.Record != nil {
-				disclosed = append(disclosed, e)
-			}
+		if r.Results[i].Subject != r.Subject {
+			continue
+		}
+		e := listedVersion(history, &r.Results[i])
+		if of := companionOf(history, e); of != "" {
+			companions[of] = append(companions[of], e)
+		} else if own = append(own, e); e.Record != nil && !removedAlone(history, e) {
+			disclosed = append(disclosed, e)
 		}
 	}
 	g := groups{}
@@ -99,12 +105,42 @@ func visits(r *verify.Report) (entries [][]*verify.Result) {
 			i, position[g.root(e)] = len(entries), len(entries)
 			entries = append(entries, nil)
 		}
-		entries[i] = append(entries[i], e)
+		entries[i] = append(append(entries[i], e), companions[verify.Hex(e.Hash)]...)
 	}
 	slices.SortStableFunc(entries, func(a, b []*verify.Result) int {
 		return cmp.Or(eventTime(b[0]).Compare(eventTime(a[0])), cmp.Compare(b[0].Index, a[0].Index))
 	})
 	return entries
+}
+
+// listedVersion returns a result with the latest version of its record. Readings are listed as they were entered.
+func listedVersion(history *effective.History, e *verify.Result) *verify.Result {
+	entry := history.Entry(verify.Hex(e.Hash))
+	if entry == nil || rank(e) == rankReading || entry.Latest() == entry.Original {
+		return e
+	}
+	listed := *e
+	listed.Record = entry.Latest()
+	return &listed
+}
+
+// companionOf returns the leaf hash of the entry that a record corrects or stands in for, or "".
+func companionOf(history *effective.History, e *verify.Result) string {
+	hash := verify.Hex(e.Hash)
+	if c := history.Correction(hash); c != nil && c.Target != nil {
+		return c.Target.Hash
+	}
+	if entry := history.Entry(hash); entry != nil {
+		return entry.StandsFor
+	}
+	return ""
+}
+
+// removedAlone reports whether an entry other than a reading was withdrawn or struck out. It is listed separately, so
+// that its note does not seem to apply to the mileage or to other work.
+func removedAlone(history *effective.History, e *verify.Result) bool {
+	entry := history.Entry(verify.Hex(e.Hash))
+	return entry != nil && entry.Current == nil && rank(e) != rankReading
 }
 
 // joinCited joins each record with the readings that it cites. It returns the records that it joined.

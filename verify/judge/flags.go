@@ -147,7 +147,9 @@ func (q *inquiry) flagDuplicates(add func(Flag)) {
 // that a single long journey is not flagged as a jump.
 func (q *inquiry) flagStep(a, b *point, add func(Flag)) {
 	p, d, t, days := &q.p, b.X-a.X, between(a, b), b.Day-a.Day
-	if d >= p.JumpDistance*mileMM || d > 0 && more(d, yearSeconds, p.JumpYear*mileMM, max(t, p.JumpDays*daySeconds)) {
+	period := max(t, p.JumpDays*daySeconds)
+	jump := d >= p.JumpDistance*mileMM || d > 0 && more(d, yearSeconds, p.JumpYear*mileMM, period)
+	if jump && (!q.out.LongHaul || more(d, daySeconds, p.Rate/longHaulFactor*kmMM, period)) {
 		add(Flag{Code: "jump", Record: b.Hash, Days: days, Amount: d})
 	}
 	if days >= p.StaticDays && d <= p.StaticDistance*mileMM {

@@ -58,6 +58,9 @@ type Judgement struct {
 
 	AtLeast int64 // minimum distance covered in mm, assuming that no reading is too high
 
+	// LongHaul is true if the readings show the use of a lorry or coach, for which twice the usual rate is plausible.
+	LongHaul bool
+
 	// Readings lists all visible readings in event order, for timelines and charts. They are omitted from the JSON.
 	Readings []Reading
 
@@ -141,6 +144,7 @@ func Judge(h *History, p Params, asOf int64) *Judgement {
 	q.gather()
 	q.decide()
 	q.thin()
+	q.allowLongHaul()
 	q.layOut()
 	for _, part := range q.parts {
 		q.series(part)

@@ -19,27 +19,28 @@ type event struct {
 	digits        int64
 	day, sec      int64
 	dateOnly      bool
+	confirmed     bool // an arbitrator found the record to be true
 }
 
 // events lists the odometer replacements and rollovers, sorted by day. An implausible rollover is ignored,
 // so the decrease in mileage is still reported as a contradiction.
 func (q *inquiry) events() []*event {
-	gone := map[string]bool{}
+	decided := map[string]string{} // kind of the latest effect, by target
 	for _, e := range q.h.Effects {
-		gone[e.Target] = e.Kind == cases.Excluded
+		decided[e.Target] = e.Kind
 	}
 	var es []*event
 	for i := range q.h.Entries {
 		in := &q.h.Entries[i]
 		r := in.Record
 		if r == nil || r.Type != rectype.OdometerReplaced && r.Type != rectype.OdometerRollover ||
-			!validTime(r.EventTime) || gone[in.Hash] {
+			!validTime(r.EventTime) || decided[in.Hash] == cases.Excluded {
 			continue
 		}
 		e := &event{
 			entry: in, replaced: r.Type == rectype.OdometerReplaced, digits: r.Body.Get("digits").Int,
 			before: q.mileage(r.Body.Get("before_ref").Str), after: q.mileage(r.Body.Get("after_ref").Str),
-			sec: r.EventTime.Unix(), dateOnly: r.Precision == "date",
+			sec: r.EventTime.Unix(), dateOnly: r.Precision == "date", confirmed: decided[in.Hash] == cases.Confirmed,
 		}
 		var at point
 		at.setTime(r.EventTime, e.dateOnly)
@@ -281,11 +282,14 @@ func (q *inquiry) segments(es []*event) {
 	}
 }
 
-// attested reports whether another member corroborates the old odometer's final value with a reading taken shortly
-// before the event. The argument rs holds the readings of the old odometer.
+// attested reports whether an arbitrator confirmed the event, or another member corroborates the old odometer's final
+// value with a reading taken shortly before it. The argument rs holds the readings of the old odometer.
 func (q *inquiry) attested(e *event, rs []*point, off int64) bool {
 	if e.before == nil || e.replaced && e.after == nil {
 		return false
+	}
+	if e.confirmed {
+		return true
 	}
 	before := *e.before
 	before.shift(off)

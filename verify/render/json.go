@@ -86,13 +86,13 @@ type Value struct {
 
 // Mark is an annotation on a record.
 type Mark struct {
-	Code      string `json:"code" doc:"late, very_late: logged later than the rules expect. future_dated: the event time is after the log time. corrected, excluded: a decision changed or removed the reading. reattributed, admitted: the record adds a reading from another vehicle or from off-log evidence. confirmed: an arbitrator found the reading actual. disputed: a dispute is open. contradicts: the judgement names the reading as suspect. one_side: it is on one side of a contradiction. No mark means that a record is false" enum:"late|very_late|future_dated|corrected|excluded|reattributed|admitted|confirmed|disputed|contradicts|one_side"`
+	Code      string `json:"code" doc:"late, very_late: logged later than the rules expect. future_dated: the event time is after the log time. corrected, excluded: a decision changed or removed the reading. reattributed, admitted: the record adds a reading from another vehicle or from off-log evidence. confirmed: an arbitrator found the reading actual. disputed: a dispute is open. contradicts: the judgement names the reading as suspect. one_side: it is on one side of a contradiction. amended, withdrawn: the author changed or removed an entry other than a reading. struck_out, found_true, found_untrue: an arbitrator's finding on such an entry. correction_pending: the author's correction needs a decision. no_effect: the record is a correction that has not taken effect. No mark means that a record is false" enum:"late|very_late|future_dated|corrected|excluded|reattributed|admitted|confirmed|disputed|contradicts|one_side|amended|withdrawn|struck_out|found_true|found_untrue|correction_pending|no_effect"`
 	Seconds   int64  `json:"seconds,omitempty" doc:"seconds between event time and log time"`
 	By        string `json:"by,omitempty" doc:"leaf hash of the record that decided"`
 	Index     uint64 `json:"index,omitempty" doc:"its log index"`
 	Author    string `json:"author,omitempty" doc:"its author"`
 	Case      string `json:"case,omitempty" doc:"leaf hash of the record that opened the case"`
-	Reason    string `json:"reason,omitempty" enum:"not_actual|duplicate|wrong_vehicle"`
+	Reason    string `json:"reason,omitempty" enum:"not_actual|duplicate|wrong_vehicle|withdrawn"`
 	Unclear   bool   `json:"unclear,omitempty" doc:"for disputed: withheld records may have ended the dispute"`
 	Entered   *Value `json:"entered,omitempty"`
 	Effective *Value `json:"effective,omitempty"`

@@ -61,7 +61,7 @@ type corrected struct {
 type excluded struct {
 	Record string `json:"record"`
 	By     string `json:"by"`
-	Reason string `json:"reason" enum:"not_actual|duplicate|wrong_vehicle"`
+	Reason string `json:"reason" enum:"not_actual|duplicate|wrong_vehicle|withdrawn"`
 }
 
 type admitted struct {

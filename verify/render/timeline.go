@@ -1,11 +1,13 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -239,7 +241,8 @@ func (t *timeline) remarks(e verify.Result) (late *lateness, remarks []string) {
 				late = &lateness{words.LogDay(e.Time), time.Duration(m.Seconds) * time.Second}
 				continue
 			}
-			remarks = append(remarks, t.describeMark(m))
+			explained := t.meaning.Effective.Explain(verify.Hex(e.Hash), m.Code, locale.English)
+			remarks = append(remarks, cmp.Or(explained, t.describeMark(m)))
 		}
 		if s := CoverAtFailure(t.meaning.Answers, verify.Hex(e.Hash), t.unit); s != "" {
 			remarks = append(remarks, s)

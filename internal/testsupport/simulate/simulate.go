@@ -4,8 +4,10 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -59,14 +61,14 @@ func (h *History) logged() []verify.Result {
 // readingsByOthers returns the readings with a value that none of the given members wrote.
 func (h *History) readingsByOthers(members []string) []verify.Result {
 	return slices.DeleteFunc(h.logged(), func(e verify.Result) bool {
-		return e.Record.Type != rectype.OdometerReading || !e.Record.Body.Has("value") || slices.Contains(members, e.Record.Author)
+		return !rectype.IsReading(e.Record.Type) || !e.Record.Body.Has("value") || slices.Contains(members, e.Record.Author)
 	})
 }
 
 // Add appends a record and returns its leaf hash. The body may list the record's "attachments".
 func (h *History) Add(author string, day time.Time, recordType string, body jcs.Value) string {
 	e := verify.Result{
-		Subject: Subject, Index: uint64(len(h.results)), Time: unlogged, Verdict: verify.Valid,
+		Subject: h.subjectOf(recordType, body), Index: uint64(len(h.results)), Time: unlogged, Verdict: verify.Valid,
 		Record: &record.Record{
 			Author: author, Type: recordType, Def: record.Lookup(recordType), Body: body, EventTime: day, Precision: "date",
 			Envelope: jcs.Make().With("attachments", body.Get("attachments")),
@@ -83,6 +85,19 @@ func (h *History) Add(author string, day time.Time, recordType string, body jcs.
 	return verify.Hex(e.Hash)
 }
 
+// subjectOf returns the history of a new record. A correction belongs to that of its target.
+func (h *History) subjectOf(recordType string, body jcs.Value) string {
+	if def := record.Lookup(recordType); def != nil && def.Subjects[0] == "workshop" {
+		return "workshop" + strings.TrimPrefix(Subject, "vehicle")
+	}
+	if target := body.Get("target").Str; target != "" {
+		if i := slices.IndexFunc(h.results, func(e verify.Result) bool { return verify.Hex(e.Hash) == target }); i >= 0 {
+			return h.results[i].Subject
+		}
+	}
+	return Subject
+}
+
 // Read appends a visual odometer reading, with optional fields that override the defaults.
 func (h *History) Read(author string, day time.Time, value int64, unit string, fields ...jcs.Field) string {
 	body := jcs.Make().With("value", jcs.Number(value)).With("unit", jcs.Text(unit)).With("result", jcs.Text("read")).
@@ -93,7 +108,7 @@ func (h *History) Read(author string, day time.Time, value int64, unit string, f
 	for _, f := range fields {
 		body = body.With(f.Name, f.Value)
 	}
-	return h.Add(author, day, rectype.OdometerReading, body)
+	return h.Add(author, day, recbody.ReadingType(body), body)
 }
 
 // Report returns the report that a verifier would produce for the history.
@@ -105,7 +120,11 @@ func (h *History) Report() *verify.Report {
 	results := h.logged()
 	for _, e := range results {
 		hash := verify.Hex(e.Hash)
-		known.Entries = append(known.Entries, judge.Entry{Index: e.Index, Time: e.Time, Hash: hash, Record: e.Record})
+		entries := &known.Entries
+		if e.Subject != Subject {
+			entries = &known.Workshop
+		}
+		*entries = append(*entries, judge.Entry{Index: e.Index, Time: e.Time, Hash: hash, Record: e.Record})
 		if standing, ok := h.Standings[e.Record.Author]; ok {
 			known.Standings[hash] = standing
 		} else if e.Record.Author == Inspector {
@@ -114,7 +133,7 @@ func (h *History) Report() *verify.Report {
 	}
 	m := verify.Mean(&known)
 	return &verify.Report{
-		Verified: true, Genuine: true, Subject: Subject, AsOf: h.Now.Unix(), Records: len(h.results), Results: results,
+		Verified: true, Genuine: true, Subject: Subject, AsOf: h.Now.Unix(), Records: len(known.Entries), Results: results,
 		Meaning: m, Found: m,
 	}
 }

@@ -128,7 +128,7 @@ func (v *View) evidentTypo(p Point) bool {
 	if len(before) == 0 {
 		return !corroborated(p) && distinctive(original, candidates[i])
 	}
-	if (Step{before.last(), original}).pace() > impossiblePace && !p.controlUnitNear(Length(p.Entered)) {
+	if (Step{before.last(), original}).pace() > p.maxPace() && !p.controlUnitNear(Length(p.Entered)) {
 		return true // the vehicle cannot have reached the original value
 	}
 	pace, _ := usualPace(before, nil)

@@ -82,7 +82,7 @@ func (w *walk) dashboardAfter(p Point) (Point, bool) {
 	}
 	s := stepTo(p, judge.Value{Value: w.dashboard.Value, Unit: cmp.Or(w.dashboard.Unit, p.Unit)}, w.dashboard.Day)
 	pace, _ := usualPace(w.past, nil)
-	return s.To, s.Distance() >= 0 && !isJump(s, pace) && s.pace() <= impossiblePace && s.To.Day >= w.rest.last().Day
+	return s.To, s.Distance() >= 0 && !isJump(s, pace) && s.pace() <= p.maxPace() && s.To.Day >= w.rest.last().Day
 }
 
 // enclosed reports whether there are readings on both sides of the wrong ones.
@@ -172,7 +172,7 @@ func (o *outlier) plausible(intended *scalar.Typo) bool {
 		return false
 	}
 	mistyped := intended != nil && continues && rise >= percent(o.pace, offPacePercent)
-	return mistyped || rise >= percent(o.pace, jumpPercent) || rise > impossiblePace
+	return mistyped || rise >= percent(o.pace, jumpPercent) || rise > p.maxPace()
 }
 
 // lowAtSale reports whether the outlier is the last reading and was taken for a sale. The seller gains from such an

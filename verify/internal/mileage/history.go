@@ -1,10 +1,12 @@
 package mileage
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
@@ -22,18 +24,20 @@ type entry struct {
 // history holds the facts that are the same in every view of a vehicle's records.
 type history struct {
 	meaning *verify.Meaning
-	// entries are the vehicle's visible records in log order, except those that a third party's decision excluded. A
-	// record that its own author withdrew remains, because it may hold evidence other than its value.
+	// entries are the vehicle's visible records in force, in log order. Readings are as they were entered, and one that
+	// its own author withdrew remains, because it may hold evidence other than its value.
 	entries   []entry
 	byHash    map[string]entry       // every visible record, including excluded ones
 	trades    map[string][]int64     // by member, the days on which it bought or sold the vehicle
 	decided   map[string]bool        // leaf hashes of the records that a third party's decision confirmed or corrected
+	earliest  int64                  // first date of any entry that its author has changed without an excuse; math.MaxInt64 if there is none
 	late      []LateRecord           // in log order
 	backdated map[string]*LateRecord // by leaf hash
 }
 
 func newHistory(m *verify.Meaning, results []verify.Result) *history {
 	h := &history{meaning: m, byHash: map[string]entry{}, trades: map[string][]int64{}, decided: map[string]bool{}}
+	h.earliest = math.MaxInt64
 	excluded := map[string]bool{}
 	for _, e := range m.Effects {
 		removed := e.Kind == cases.Excluded || e.Kind == cases.Reattributed && e.Note == ""
@@ -47,11 +51,9 @@ func newHistory(m *verify.Meaning, results []verify.Result) *history {
 		}
 		e := entry{r, verify.Hex(r.Hash), Day(time.UnixMilli(r.Time).UTC())}
 		h.byHash[e.hash] = e
-		if !excluded[e.hash] {
-			h.entries = append(h.entries, e)
-		}
-		if isTrade(r.Record) {
-			h.trades[r.Record.Author] = append(h.trades[r.Record.Author], Day(r.Record.EventTime))
+		h.noteVersions(e)
+		if current := h.inForce(e); current.Record != nil && !excluded[e.hash] {
+			h.entries = append(h.entries, current)
 		}
 	}
 	h.confirmEvents()
@@ -64,21 +66,41 @@ func newHistory(m *verify.Meaning, results []verify.Result) *history {
 	return h
 }
 
-// confirmEvents adds each odometer event that an arbitrator found to be actual to the decided records, together with
-// its two readings.
-func (h *history) confirmEvents() {
-	for _, s := range h.meaning.Cases {
-		findings := map[string]string{}
-		for _, d := range s.Decisions { // an appeal overrides the first decision
-			for target, finding := range d.Finding {
-				findings[target] = finding
-			}
+// inForce returns an entry with its current record, which is nil if there is none. Readings with a value are unchanged.
+func (h *history) inForce(e entry) entry {
+	if rectype.IsReading(e.Record.Type) && e.Record.Body.Has("value") {
+		return e
+	}
+	if version := h.meaning.Effective.Version(e.hash, e.Record); version != e.Record {
+		current := *e.Result
+		current.Record, e.Result = version, &current
+	}
+	return e
+}
+
+// noteVersions records what an entry shows however its author has corrected it: that the member traded the vehicle, and
+// that the vehicle already existed.
+func (h *history) noteVersions(e entry) {
+	logged := h.meaning.Effective.Entry(e.hash)
+	versions := logged.Versions()
+	if logged == nil {
+		versions = []*record.Record{e.Record}
+	}
+	for _, r := range versions {
+		if isTrade(r) {
+			h.trades[r.Author] = append(h.trades[r.Author], Day(r.EventTime))
 		}
-		for _, target := range s.Targets {
-			if e, ok := h.byHash[target]; ok && findings[target] == "actual" && isEvent(e.Record) {
-				body := e.Record.Body
-				h.decided[target], h.decided[body.Get("before_ref").Str], h.decided[body.Get("after_ref").Str] = true, true, true
-			}
+	}
+	if logged != nil && logged.State != effective.Unchanged && !logged.Excused() {
+		h.earliest = min(h.earliest, Day(e.Record.EventTime))
+	}
+}
+
+// confirmEvents adds the two readings of each odometer event that a decision confirmed to the decided records.
+func (h *history) confirmEvents() {
+	for _, e := range h.entries {
+		if h.decided[e.hash] && isEvent(e.Record) {
+			h.decided[e.Record.Body.Get("before_ref").Str], h.decided[e.Record.Body.Get("after_ref").Str] = true, true
 		}
 	}
 }

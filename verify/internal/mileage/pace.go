@@ -90,6 +90,9 @@ func (v *View) Jump() *Deviation {
 		if recent, ok := usualPace(v.current[max(0, i-2):i], nil); ok {
 			pace = max(pace, recent) // the vehicle's use may already have changed
 		}
+		if s.From.longHaul && !known && s.pace() <= s.From.maxPace() {
+			continue // a car's default pace says nothing about a lorry
+		}
 		if isJump(s, pace) && (s.pace() > extremePace || !confirmed && (known || tenfold(s))) {
 			return deviation(s, pace, known)
 		}
@@ -162,7 +165,7 @@ func (v *View) Compare(reference *Point, dashboard judge.Value, today int64) Com
 		return DashboardSlightlyLower
 	case isStationary(s, pace, known):
 		return DashboardStationary
-	case isJump(s, pace), driven > impossiblePace*(s.Days()+2):
+	case isJump(s, pace) && (known || !reference.longHaul), driven > reference.maxPace()*(s.Days()+2):
 		return DashboardHigher
 	}
 	return DashboardConsistent

@@ -34,6 +34,7 @@ type Point struct {
 	record       *record.Record // nil if a case decision moved the reading here from another history
 	logDay       int64
 	exempt       bool // the reading counts however late it was logged
+	longHaul     bool // the vehicle is in long-haul use
 	atSale       bool
 	atInspection bool
 	restarts     int // number of decreases before the reading after which the odometer continued from a lower value
@@ -67,6 +68,14 @@ func (h *history) point(r *judge.Reading) Point {
 		p.Support = StatedPhoto
 	}
 	return p
+}
+
+// maxPace returns the distance per day that the vehicle cannot exceed.
+func (p *Point) maxPace() int64 {
+	if p.longHaul {
+		return impossibleLorryPace
+	}
+	return impossiblePace
 }
 
 // absorb adds the evidence of another record of the same reading.

@@ -82,7 +82,7 @@ func eachPace(before, after series, visit func(pace, days int64)) {
 	for _, side := range []series{before, after} {
 		for i := 1; i < len(side); i++ {
 			distance, days := side[i].Distance-side[i-1].Distance, side[i].Day-side[i-1].Day
-			if pace := distance / max(1, days); distance > 0 && pace < impossiblePace {
+			if pace := distance / max(1, days); distance > 0 && pace < side[i].maxPace() {
 				visit(pace, days)
 			}
 		}

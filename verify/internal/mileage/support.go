@@ -72,6 +72,7 @@ func (v *View) ShortHistory() *Point {
 	if !v.built.IsZero() {
 		start = Day(v.built)
 	}
+	start = min(start, v.history.earliest)
 	for _, e := range v.entries {
 		start = min(start, Day(e.Record.EventTime))
 	}

@@ -27,8 +27,9 @@ const (
 
 	firstUseDays = year + year/2 // a longer period after the first reading may be a lease, with a pace of its own
 
-	impossiblePace = 1_000 * km
-	defaultPace    = 15_000 * km / year // assumed when the history is too short to measure a pace
+	impossiblePace      = 1_000 * km
+	impossibleLorryPace = 2_000 * km         // for a vehicle in long-haul use, which may have two drivers
+	defaultPace         = 15_000 * km / year // assumed when the history is too short to measure a pace
 
 	rolloverMarginPercent = 25   // readings within this percentage of the odometer's range count as near the rollover
 	lastFiveDigitYear     = 2000 // newer vehicles are assumed to have at least six digits

@@ -82,6 +82,7 @@ func (v *View) load() {
 	copies := map[batch]series{} // by author and day of the reading
 	for i := range all {
 		p := v.history.point(&all[i])
+		p.longHaul = v.Judgement.LongHaul
 		v.points[p.Hash] = p
 		switch withdrawn := p.Status == judge.Excluded && v.history.withdrew(p.Hash); {
 		case p.Status == judge.Judged:

@@ -3,19 +3,37 @@ package page
 import (
 	"strconv"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// change is the effect of a decision on a reading.
+// change is the effect of a correction or decision on an entry.
 type change struct{ Of, Entered, Counts, By, Why string }
 
 func changesOf(r *reporter) (all []change) {
 	for i := range r.meaning.Effects {
 		all = append(all, changeOf(r, &r.meaning.Effects[i]))
 	}
+	for _, e := range r.meaning.Effective.Changed() {
+		for _, remark := range r.meaning.Effective.Remarks(e.Hash) {
+			if remark.By != "" && r.byHash[e.Hash] != nil {
+				all = append(all, entryChange(r, e, remark))
+			}
+		}
+	}
 	return all
+}
+
+// entryChange describes a correction or a finding that has no effect on a reading.
+func entryChange(r *reporter, e *effective.Entry, remark effective.Remark) change {
+	c := change{
+		Of: heading(r.number(r.byHash[e.Hash])), Entered: clean(effective.Summary(e.Original, r.Language)),
+		Counts: clean(r.meaning.Effective.Explain(e.Hash, remark.Code, r.Language)),
+	}
+	c.By, c.Why = decider(r, remark.By)
+	return c
 }
 
 func changeOf(r *reporter, effect *cases.Effect) change {

@@ -3,6 +3,7 @@ package page
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/internal/locale"
 	"github.com/milepost-log/milepost/verify"
@@ -24,7 +25,11 @@ func remarksOn(r *reporter, e *entry) (remarks []remark) {
 		return remarks
 	}
 	for _, mark := range m.Marks[e.hash] {
-		remarks = append(remarks, markRemark(r, mark))
+		if text := clean(m.Effective.Explain(e.hash, mark.Code, r.Language)); text != "" {
+			remarks = append(remarks, remark{strings.TrimSuffix(text, "."), text})
+		} else {
+			remarks = append(remarks, markRemark(r, mark))
+		}
 	}
 	if cover := r.CoverAtFailure(m.Answers, e.hash); cover != "" {
 		remarks = append(remarks, remark{clean(cover), sentence(cover)})
