@@ -230,7 +230,7 @@ func (k *preview) warnings(r *record.Record, v *car) []client.Warning {
 		all = append(all, client.Warning{Code: firstRecord, Text: "this is the first record of this VIN: compare it with the car, letter by letter"})
 	}
 	if len(v.entries) > 0 {
-		all = append(all, k.mileageWarnings(r, v)...)
+		all = slices.Concat(all, k.mileageWarnings(r, v), k.correctionWarnings(r, v))
 	}
 	if record.VIN(strings.TrimPrefix(r.Vehicle(), "vehicle/")).CheckDigit() == record.CheckBad {
 		all = append(all, client.Warning{Code: "check_digit", Text: "the check digit of this VIN does not match: a character is probably mistyped, so compare it with the car"})

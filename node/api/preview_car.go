@@ -3,6 +3,7 @@ package api
 import (
 	"slices"
 
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
@@ -119,17 +120,43 @@ func (k *preview) add(r *record.Record, v *car) {
 	v.created = v.created || r.Type == rectype.VehicleCreated
 }
 
+// effective returns the effective history of a vehicle whose cases have been loaded.
+func (k *preview) effective(vehicle string, entries []judge.Entry) *effective.History {
+	in := effective.Input{
+		Vehicle: entries, Cases: cases.Statuses(k.book, vehicle, k.srv.Now().UnixMilli()), Effects: cases.Effects(k.book, vehicle),
+	}
+	k.srv.State.WithAuthority(func(a *verify.Authority) { in.Bounds = a.Governance.Rules.Cases })
+	return effective.Of(in)
+}
+
+// correctionWarnings warns about a withdrawal or amendment that would leave its entry unchanged until an arbitrator
+// decides. Entries of the workshop history never warn buyers, so it does not examine them.
+func (k *preview) correctionWarnings(r *record.Record, v *car) []client.Warning {
+	if r.Type != rectype.CorrectionWithdrawn && r.Type != rectype.CorrectionAmended {
+		return nil
+	}
+	draft := effective.Draft{Type: r.Type, Subject: r.Subjects[0], Body: r.Body}
+	if outcome, _ := k.effective(r.Vehicle(), v.entries).Try(r.Author, draft, k.srv.Now()); outcome != effective.NeedsDecision {
+		return nil
+	}
+	return []client.Warning{{Code: string(effective.NeedsDecision), Text: "the entry stays in force until an arbitrator confirms this correction"}}
+}
+
 // mileageWarnings returns the warnings that the record would add to the mileage assessment.
 func (k *preview) mileageWarnings(r *record.Record, v *car) (all []client.Warning) {
 	vehicle, now := r.Vehicle(), k.srv.Now().UnixMilli()
-	h := &judge.History{Entries: v.entries, Effects: cases.Effects(k.book, vehicle), Disputed: cases.Disputed(k.book, vehicle, now),
-		RolledBack: cases.RolledBack(cases.Statuses(k.book, vehicle, now))}
+	if effective.StandsFor(r) != "" {
+		return nil // the warnings concern the reading that it stands in for
+	}
+	history := k.effective(vehicle, v.entries)
+	h := &judge.History{Disputed: cases.Disputed(k.book, vehicle, now), RolledBack: cases.RolledBack(history.Cases())}
+	h.Entries, h.Effects = history.ForJudge()
 	var p judge.Params
 	k.srv.State.WithAuthority(func(a *verify.Authority) {
 		p = judge.ParamsOf(a.Governance.Rules.Judgement)
 		p.Rules = a.Governance.Rules.Version
 	})
-	for _, w := range judge.Warn(h, r, p) {
+	for _, w := range judge.Warn(h, history.Resolved(r), p) {
 		out := client.Warning{Code: w.Code, Text: w.Text}
 		if len(w.Suggestions) > 0 {
 			out.Suggestion = w.Suggestions[0].Text()

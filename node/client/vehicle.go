@@ -154,10 +154,11 @@ func (h *Vehicle) Whole(at, hash string) (string, error) {
 	return record.WholeHash(at, hash, among)
 }
 
-// Newest returns the most recent visible odometer reading, or nil.
+// Newest returns the most recent visible odometer reading in force, or nil.
 func (h *Vehicle) Newest() (found *record.Record) {
-	for _, r := range h.Results {
-		if r.Record != nil && r.Record.Type == rectype.OdometerReading && r.Record.Vehicle() == h.Answer.Subject && (found == nil || !r.Record.EventTime.Before(found.EventTime)) {
+	m, _, _ := h.Answer.Mean(0) // if the history cannot be assessed, m is nil and every record counts
+	for _, r := range m.InForce(h.Results) {
+		if r.Record != nil && rectype.IsReading(r.Record.Type) && r.Record.Vehicle() == h.Answer.Subject && (found == nil || !r.Record.EventTime.Before(found.EventTime)) {
 			found = r.Record
 		}
 	}

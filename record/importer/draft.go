@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -26,7 +26,7 @@ type Draft struct {
 	Files []string // names of the files to attach to Order, or to the reading if Order is nil
 }
 
-// Reading is the body of an odometer.reading/1. Unless Result is "read", Value is 0 and both Precision and Unit are
+// Reading is the body of an odometer.reading. Unless Result is "read", Value is 0 and both Precision and Unit are
 // empty.
 type Reading struct {
 	Confirmed []string // codes of the warnings that the user has confirmed; may be nil
@@ -59,9 +59,10 @@ func (r Reading) Body() jcs.Value {
 
 // Record returns the draft of the record. The caller sets Author, Origin, Captured and Actor.
 func (d Draft) Record() record.Draft {
+	body := d.Body()
 	return record.Draft{
-		Body: d.Body(), EventTime: d.EventTime, ID: d.ID, Precision: d.EventPrecision,
-		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: rectype.OdometerReading,
+		Body: body, EventTime: d.EventTime, ID: d.ID, Precision: d.EventPrecision,
+		Subjects: []string{record.VehicleSubject(string(d.VIN))}, Type: recbody.ReadingType(body),
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/record"
 )
 
 // numbers collects evidence of a file's decimal mark.
@@ -189,8 +188,8 @@ func (f *numbers) mileage(s, unit string, d *dates) (value int64, note string, e
 		note = "the decimals of the mileage were dropped"
 	}
 	value, err = strconv.ParseInt(n.Whole, 10, 64)
-	if err != nil || value > record.MaxOdometer || len(n.Whole) > 7 {
-		return 0, "", fmt.Errorf("%.40q is over %d", s, record.MaxOdometer)
+	if err != nil || value > scalar.MaxReading || len(n.Whole) > 7 {
+		return 0, "", fmt.Errorf("%.40q is over %d", s, scalar.MaxReading)
 	}
 	return value, note, nil
 }

@@ -23,7 +23,8 @@ func TestRefusedRows(t *testing.T) {
 		"car,2024-01-02,068160,mi":               "",
 		"car,2024-01-02,68160.00,Miles":          "",
 		"car,2024-01-02,1999999,km":              "",
-		"car,2024-01-02,2000000,km":              "import_value: line 2, column \"value\"",
+		"car,2024-01-02,9999999,km":              "",
+		"car,2024-01-02,10000000,km":             "import_value: line 2, column \"value\"",
 		"car,2024-01-02,00068160,km":             "import_value", // eight digits
 		"car,2024-01-02,68160.5,mi":              "",
 		"car,2024-01-02,6.8E+04,mi":              "import_value", // digits are lost

@@ -133,6 +133,7 @@ var caseErrors = Section{Title: "Cases: corrections and disputes",
 		{"case_full", refused, 0, "too many decisions are in force for one reading, or the case has had too many rounds", ""},
 		{"not_correctable", refused, 0, "records of this type cannot be withdrawn or amended", "see the hint for the remedy"},
 		{"not_author", refused, 0, "only its author can withdraw or amend an entry", "ask the author, or dispute the entry"},
+		{"needs_decision", refused, 0, "the correction would take effect only after an arbitrator's decision", "dispute the entry, or log the correction with --anyway"},
 		{"no_change", refused, 0, "the requested change is already in effect", "check the current history"},
 		{"window_closed", refused, 0, "the deadline for this step has passed", "see the hint for the remaining options"},
 	}}

@@ -13,7 +13,8 @@ import (
 
 // Correctable reports whether the entry gives a different mileage for a logged reading.
 func (e *Entry) Correctable() bool {
-	return e.Status == Changed && e.Logged.Unit != "" && e.Draft.Unit != ""
+	return e.Status == Changed && e.Logged.Unit != "" && e.Draft.Unit != "" &&
+		max(e.Logged.Value, e.Draft.Value) <= record.MaxOdometer // a request holds no more; `record amend` does
 }
 
 // Correction drafts a request to correct the logged reading that e contradicts, and returns its unsigned text. The

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
@@ -53,12 +54,16 @@ func (h *history) add(own client.OwnRecord, member string) error {
 		return fault.New("unexpected", string(h.vin), "the node returned a malformed record").Because(err)
 	}
 	at := moment{eventTime}
+	if effective.IsStandIn(own.Type, body) {
+		h.addStandIn(own.LeafHash, at)
+		return nil
+	}
 	h.entries = append(h.entries, judge.Entry{Index: own.Index, Time: own.Time, Hash: own.LeafHash, Record: &record.Record{
 		Author: member, ID: own.ID, Type: own.Type, Def: record.Lookup(own.Type), Body: body,
 		Subjects: []string{record.VehicleSubject(own.Vehicle)}, EventTime: eventTime, Precision: own.Precision,
 	}})
 	switch own.Type {
-	case rectype.OdometerReading:
+	case rectype.OdometerReading, rectype.OdometerReading2:
 		logged := recbody.ReadingOf(body)
 		r := &reading{
 			LoggedReading: LoggedReading{own.LeafHash, logged.Value, logged.Unit},
@@ -72,10 +77,22 @@ func (h *history) add(own client.OwnRecord, member string) error {
 		h.visitIDs[own.ID] = true
 	case rectype.CorrectionRequested:
 		h.claims[body.Get("target").Str] = body.Get("claim")
+	case rectype.CorrectionAmended:
+		h.claims[body.Get("target").Str] = body.Get("replacement")
 	}
 	class, _, _ := strings.Cut(own.Type, ".")
 	h.hasCases = h.hasCases || class == "correction" || class == "dispute" || class == "record"
 	return nil
+}
+
+// addStandIn lets a stand-in's hash find its reading. The list of own records omits the reference, but an import gives
+// both records the same time, and other programs write the stand-in during the same visit.
+func (h *history) addStandIn(hash string, at moment) {
+	for _, r := range h.around(at) {
+		if r.Value > record.MaxOdometer && (h.readings[hash] == nil || r.at.Equal(at.Time)) {
+			h.readings[hash] = r
+		}
+	}
 }
 
 // around returns the readings from the given day and the two adjacent days, to allow for any difference in time

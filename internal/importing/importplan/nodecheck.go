@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
@@ -154,7 +155,8 @@ func (b *builder) probe(ctx context.Context, e Entry) (Reason, error) {
 			continue
 		}
 		// These refusals concern only this row.
-		if result.Error.Code == "future" || result.Error.Code == "id_reused" {
+		if result.Error.Code == "future" || result.Error.Code == "id_reused" ||
+			result.Error.Code == "unknown_type" && e.Draft.Value > record.MaxOdometer {
 			break
 		}
 		reason, _ := refusal(result)

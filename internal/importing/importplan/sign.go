@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/attachment"
 	"github.com/milepost-log/milepost/record"
@@ -63,7 +64,15 @@ func (s *Signer) Sign(e Entry) ([]Signed, error) {
 		}
 		records, hash = append(records, reading), verify.Hex(verify.LeafHash(reading.Note))
 	}
-	visit, err := s.signVisit(d, hash)
+	cited := hash
+	if reading := d.Record(); reading.Type != rectype.OdometerReading {
+		standIn, err := s.signStandIn(reading, hash)
+		if err != nil {
+			return nil, err
+		}
+		records, cited = append(records, standIn), verify.Hex(verify.LeafHash(standIn.Note))
+	}
+	visit, err := s.signVisit(d, cited)
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +92,16 @@ func (s *Signer) signReading(d importer.Draft, files []string) (Signed, error) {
 		return Signed{ID: d.ID, Note: earlier.Note, Reused: true}, nil
 	}
 	return s.signWithFiles(draft, files, nil)
+}
+
+// signStandIn signs the record through which a visit cites a reading of version 2. Its ID is random, so an interrupted
+// import can always sign another; a stand-in that nothing cites has no effect.
+func (s *Signer) signStandIn(reading record.Draft, hash string) (signed Signed, err error) {
+	d := effective.StandIn(reading, reading.Body, hash)
+	if d.ID, err = record.NewUUIDv7(s.plan.config.Now(), rand.Reader); err != nil {
+		return signed, err
+	}
+	return s.signWithFiles(d, nil, nil)
 }
 
 func (s *Signer) signVisit(d importer.Draft, reading string) (Signed, error) {

@@ -12,7 +12,6 @@ import (
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/desk"
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/render"
@@ -120,7 +119,7 @@ func dashboardReading(c *cli.Context) (value *int64, unit string, err error) {
 		return nil, "", nil
 	}
 	d, ok := scalar.ParseDistance(c.String("dashboard"))
-	if !ok || d.Value > record.MaxOdometer {
+	if !ok || d.Value > scalar.MaxReading {
 		return nil, "", fault.New("usage", "--dashboard", fmt.Sprintf("%q is not an odometer reading", c.String("dashboard"))).
 			WithHint("give a whole number, such as 84210, 84210km or 52300mi")
 	}

@@ -18,7 +18,7 @@ import (
 // RecordCommand returns `milepost record`.
 func RecordCommand() *cli.Command {
 	return &cli.Command{
-		Name: "record", Usage: "create, sign, submit, import and show records",
+		Name: "record", Usage: "create, sign, submit, correct, import and show records",
 		Subcommands: []*cli.Command{
 			recordNewCommand(),
 			{
@@ -37,6 +37,7 @@ func RecordCommand() *cli.Command {
 					"List queued records with `milepost outbox list`, and send them with `milepost outbox flush`.",
 				Flags: command.ClientFlags(command.JSONFlag, OutboxFlag, queueFlag), Action: submitRecords,
 			},
+			withdrawCommand(), amendCommand(), disputeCommand(),
 			recordCheckCommand(),
 			importCommand(),
 			{

@@ -104,6 +104,7 @@ func newRecord(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	def = readingVersion(c, def, args)
 	if err := checkMany(c); err != nil {
 		return err
 	}
@@ -182,13 +183,13 @@ func newRecord(c *cli.Context) error {
 	if err := n.askDocuments(c, ask); err != nil {
 		return err
 	}
-	if text, err = record.Commit(text, openings...); err != nil {
-		return err
-	}
-	if text, err = attachTo(text, n.files); err != nil {
+	if text, err = n.finalText(openings); err != nil {
 		return err
 	}
 	if out != nil {
+		if text, err = out.addStandIns(c, n, text, openings); err != nil {
+			return err
+		}
 		return out.send(c, n, text, openings)
 	}
 	if _, err := saveOpenings(c, openings); err != nil {
@@ -332,6 +333,18 @@ func (n *newDraft) text() (text string, err error) {
 		}
 	}
 	return n.draft.Text()
+}
+
+// finalText serialises the draft with its commitments and attachments.
+func (n *newDraft) finalText(openings []record.Opening) (string, error) {
+	text, err := n.text()
+	if err != nil {
+		return "", err
+	}
+	if text, err = record.Commit(text, openings...); err != nil {
+		return "", err
+	}
+	return attachTo(text, n.files)
 }
 
 // eventTime parses --time. A date without a time means midnight in the member's time zone.
