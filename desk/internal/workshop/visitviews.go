@@ -134,7 +134,7 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 		return nil
 	}
 	var km int64
-	if value, unit, ok := form.ParseMileage(review.Mileage, review.Unit); ok && review.Reading() == nil {
+	if value, unit, ok := form.ParseReading(review.Mileage, review.Unit); ok && review.Reading() == nil {
 		km = history.TotalKM(value, unit)
 	} else if review.State == visits.Open {
 		km = history.TotalKM(review.CurrentMileage(), review.Unit)

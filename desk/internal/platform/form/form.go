@@ -15,7 +15,6 @@ import (
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/internal/scalar"
-	"github.com/milepost-log/milepost/record"
 )
 
 // Errors maps field names to validation messages. The empty name refers to the whole form.
@@ -176,8 +175,17 @@ func IsPhone(text string) bool { return phonePattern.MatchString(text) }
 
 // ParseMileage reads a mileage such as "84,210", "84.210" or "52300 miles".
 func ParseMileage(typed, defaultUnit string) (value int64, unit string, ok bool) {
+	return parseDistance(typed, defaultUnit, scalar.MaxOdometer)
+}
+
+// ParseReading is like ParseMileage, but accepts the higher values that only an odometer reading can hold.
+func ParseReading(typed, defaultUnit string) (value int64, unit string, ok bool) {
+	return parseDistance(typed, defaultUnit, scalar.MaxReading)
+}
+
+func parseDistance(typed, defaultUnit string, limit int64) (value int64, unit string, ok bool) {
 	d, ok := scalar.ParseDistance(typed)
-	if !ok || d.Value > record.MaxOdometer {
+	if !ok || d.Value > limit {
 		return 0, defaultUnit, false
 	}
 	return d.Value, cmp.Or(d.Unit, defaultUnit), true

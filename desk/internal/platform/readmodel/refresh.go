@@ -111,7 +111,7 @@ func (a *activity) add(r client.OwnRecord) error {
 	switch {
 	case r.Type == rectype.VehicleCreated:
 		a.name, a.modelYear = modelName(body), body.Get("model_year").Int
-	case r.Type == rectype.OdometerReading && body.Has("value") && !at.Before(a.reading.At):
+	case rectype.IsReading(r.Type) && body.Has("value") && !at.Before(a.reading.At):
 		a.reading = Reading{Value: body.Get("value").Int, Unit: body.Get("unit").Str, At: at}
 	}
 	a.orders = append(a.orders, body.Get("order_no").Str, body.Get("test_no").Str)

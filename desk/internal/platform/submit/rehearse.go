@@ -37,10 +37,16 @@ func (s *Service) Rehearse(ctx context.Context, change Change, write func(*Write
 	var checked []client.CheckedRecord
 	err = s.cfg.Log.Do(ctx, func(ctx context.Context, node *client.Client) error {
 		response, err := node.Check(ctx, notes...)
-		if err == nil {
-			checked = response.Records
+		if err != nil {
+			return err
 		}
-		return err
+		checked = nil
+		for i, result := range response.Records {
+			if i >= len(notes) || standsFor(notes[i]) == "" { // the caller expects one result for each of its entries
+				checked = append(checked, result)
+			}
+		}
+		return nil
 	})
 	if logclient.IsUnavailable(err) {
 		return nil, nil

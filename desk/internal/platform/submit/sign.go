@@ -12,13 +12,15 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/recbody"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // Entry is a record to be signed.
 type Entry struct {
-	Type    string
+	Type    string // for a reading, the version is chosen by its value
 	Vehicle string // VIN or short/NUMBER
 	Subject string // optional subject, such as "workshop/VIN", for types that allow overriding the default
 	Body    jcs.Value
@@ -60,6 +62,10 @@ type Writer struct {
 
 // Sign signs an entry with the user's key and queues it for the log. Later entries may refer to its leaf hash.
 func (w *Writer) Sign(entry Entry) (Record, error) {
+	entry, err := w.citeStandIns(entry)
+	if err != nil {
+		return Record{}, err
+	}
 	id := recordID(w.change.FormID, w.signed)
 	w.signed++
 	openings := entry.commitAmounts(id)
@@ -149,6 +155,9 @@ func (e *Entry) commitAmounts(recordID string) (openings []record.Opening) {
 }
 
 func (s *Service) recordText(by authz.Principal, entry Entry, id string, now time.Time) (string, error) {
+	if entry.Type == rectype.OdometerReading {
+		entry.Type = recbody.ReadingType(entry.Body)
+	}
 	definition, author := record.Lookup(entry.Type), s.cfg.Log.Name()
 	if definition == nil {
 		return "", record.ErrUnknownType(entry.Type)

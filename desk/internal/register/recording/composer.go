@@ -18,6 +18,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -130,7 +131,7 @@ func (c *composer) date() {
 }
 
 // mileage declares fields for a distance and its unit. It returns the zero Value if no distance was entered.
-func (c *composer) mileage(name string, required bool) jcs.Value {
+func (c *composer) mileage(name string, required bool, limit int64) jcs.Value {
 	c.initial[name+"_unit"] = "KMT"
 	if c.history != nil && c.history.Last != nil {
 		c.initial[name+"_unit"] = c.history.OdometerUnit()
@@ -142,8 +143,8 @@ func (c *composer) mileage(name string, required bool) jcs.Value {
 		Name: name + "_unit", Kind: form.Select, Label: i18n.M("field.unit"), Options: codes("KMT", "SMI"), Required: true,
 	})
 	c.shown[name+"_unit"] = i18n.Message{}
-	value, unit, ok := form.ParseMileage(typed, unit)
-	if !ok {
+	value, unit, ok := form.ParseReading(typed, unit)
+	if !ok || value > limit {
 		if typed != "" {
 			c.errs[name] = i18n.M("case.invalid_mileage")
 		}
@@ -156,7 +157,7 @@ func (c *composer) mileage(name string, required bool) jcs.Value {
 // reading declares a mileage field. If a mileage was entered, it adds an odometer reading and returns a reference to
 // that entry.
 func (c *composer) reading(name, purpose string, required bool) jcs.Value {
-	body := c.mileage(name, required)
+	body := c.mileage(name, required, scalar.MaxReading)
 	if !body.Has("value") {
 		return jcs.Value{}
 	}

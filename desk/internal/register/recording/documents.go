@@ -19,7 +19,7 @@ import (
 )
 
 func outsideReceipt(c *composer) {
-	body := c.body("kind", "issuer", "issued", "trust").With("reading", c.mileage("km", false))
+	body := c.body("kind", "issuer", "issued", "trust").With("reading", c.mileage("km", false, record.MaxOdometer))
 	c.add(submit.Entry{Body: body, Attachments: c.file("document", true)})
 }
 

@@ -11,8 +11,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/judge"
 )
 
 // correctionWindow is how long an author may correct a reading without a decision by another member.
@@ -35,7 +38,7 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 		if err != nil {
 			return err
 		}
-		value, unit, valid := form.ParseMileage(typed, v.Unit)
+		value, unit, valid := form.ParseReading(typed, v.Unit)
 		valid = valid && unit == v.Unit && value != v.Odometer
 		switch {
 		case valid && value == v.CurrentMileage():
@@ -45,12 +48,10 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 		case !valid:
 			return form.Errors{"km": i18n.M("visit.correct.invalid")}
 		}
-		body := jcs.Make(
-			jcs.Field{Name: "claim", Value: jcs.Make(number("value", value))},
-			text("field", "value"), text("for", "self"), text("noticed_by", "author"),
-			text("reason", EntryErrorReason(v.Odometer, value)), text("target", v.ReadingLeaf()),
-		)
-		entry := submit.Entry{Type: rectype.CorrectionRequested, Vehicle: v.Vehicle, Body: body}
+		entry, err := v.mileageCorrection(value)
+		if err != nil {
+			return err
+		}
 		if _, err := v.signStep(tx, by, correctionStep, "visit.mileage_corrected", entry); err != nil {
 			return err
 		}
@@ -65,6 +66,26 @@ func (s *Service) CorrectMileage(ctx context.Context, by authz.Principal, id, ty
 	}
 	_, err = s.Submit.Await(ctx, id)
 	return err
+}
+
+// mileageCorrection returns the record that corrects the visit's reading. A request works on every log, but cannot hold
+// or refer to a lorry's highest values.
+func (v *Visit) mileageCorrection(value int64) (submit.Entry, error) {
+	if max(value, v.Odometer) > record.MaxOdometer {
+		reading, err := record.Open(v.Reading().Note)
+		if err != nil {
+			return submit.Entry{}, err
+		}
+		history := effective.Of(effective.Input{Vehicle: []judge.Entry{{Hash: v.ReadingLeaf(), Record: reading}}})
+		d := history.Entry(v.ReadingLeaf()).Amendment("entry_error", reading.Body.With("value", jcs.Number(value)), reading.EventTime)
+		return submit.Entry{Type: d.Type, Vehicle: v.Vehicle, Body: d.Body}, nil
+	}
+	body := jcs.Make(
+		jcs.Field{Name: "claim", Value: jcs.Make(number("value", value))},
+		text("field", "value"), text("for", "self"), text("noticed_by", "author"),
+		text("reason", EntryErrorReason(v.Odometer, value)), text("target", v.ReadingLeaf()),
+	)
+	return submit.Entry{Type: rectype.CorrectionRequested, Vehicle: v.Vehicle, Body: body}, nil
 }
 
 // EntryErrorReason returns the log's code for the kind of typo that turned the correct value into the entered one.

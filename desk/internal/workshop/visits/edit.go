@@ -217,8 +217,8 @@ func sameArrival(a, b Input) bool {
 	if cmp.Or(vehicleA, a.VIN) != cmp.Or(vehicleB, b.VIN) {
 		return false
 	}
-	valueA, unitA, validA := form.ParseMileage(a.Mileage, a.Unit)
-	valueB, unitB, validB := form.ParseMileage(b.Mileage, b.Unit)
+	valueA, unitA, validA := form.ParseReading(a.Mileage, a.Unit)
+	valueB, unitB, validB := form.ParseReading(b.Mileage, b.Unit)
 	if !validA || !validB {
 		return a.Mileage == b.Mileage
 	}
@@ -295,8 +295,8 @@ func (e *Edit) reconcile(original *Visit, currency string) {
 		}
 	}
 	e.Operations = slices.DeleteFunc(slices.Clone(e.Operations), original.HasOperation)
-	value, unit, _ := form.ParseMileage(e.OdometerAfter, original.Unit)
-	signedValue, signedUnit, _ := form.ParseMileage(original.OdometerAfter, original.Unit)
+	value, unit, _ := form.ParseReading(e.OdometerAfter, original.Unit)
+	signedValue, signedUnit, _ := form.ParseReading(original.OdometerAfter, original.Unit)
 	if e.OdometerWork != "" && e.OdometerWork == original.OdometerWork && value == signedValue && unit == signedUnit {
 		e.OdometerWork, e.OdometerAfter = "", ""
 	}

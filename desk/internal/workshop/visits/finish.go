@@ -175,7 +175,7 @@ func signOdometerWork(tx *submit.Tx, by authz.Principal, v *Visit) (after string
 	if v.OdometerWork == "" {
 		return "", nil
 	}
-	value, unit, _ := form.ParseMileage(v.OdometerAfter, v.Unit)
+	value, unit, _ := form.ParseReading(v.OdometerAfter, v.Unit)
 	entry := readingEntry(v.Vehicle, value, unit, requiredConfirmations(value))
 	entry.Body = entry.Body.With("purpose", jcs.Text("after_replacement"))
 	if after, err = v.signOnce(tx, by, "/new-reading", "visit.odometer_recorded", entry); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
@@ -161,12 +162,21 @@ func publishProgress(tx *submit.Tx, by authz.Principal, v *Visit) error {
 			latest = r.Note
 		}
 	}
-	if latest == nil && v.Stage.final() || bytes.Contains(latest, body.Bytes()) {
+	if latest == nil && v.Stage.final() || v.published(latest, body) {
 		return nil
 	}
 	entry := submit.Entry{Type: rectype.ServiceProgress, Vehicle: v.Vehicle, Body: body}
 	_, err = v.signStep(tx, by, "/progress-"+drafts.NewID(tx.Now()), "visit.progress_published", entry)
 	return err
+}
+
+// published reports whether a signed progress record has the given body. A lorry's record cites a stand-in instead of
+// the reading itself.
+func (v *Visit) published(note []byte, body jcs.Value) bool {
+	if r, err := record.Open(note); err == nil && v.Odometer > record.MaxOdometer && r.Body.Has("reading_in") {
+		body = body.With("reading_in", r.Body.Get("reading_in"))
+	}
+	return bytes.Contains(note, body.Bytes())
 }
 
 // progressBody builds the body of a progress record. It omits the work descriptions, because they are not reviewed

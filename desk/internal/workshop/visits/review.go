@@ -139,7 +139,7 @@ func (r *Review) validate(by authz.Principal) {
 			r.Errors["vin"] = i18n.M("visit.error.vin_length", "length", length)
 		}
 	}
-	if _, _, ok := form.ParseMileage(r.Mileage, r.Unit); !ok {
+	if _, _, ok := form.ParseReading(r.Mileage, r.Unit); !ok {
 		r.Errors["km"] = i18n.M("visit.error.mileage")
 	}
 	if by.Can(authz.EditCustomers) {
@@ -149,7 +149,7 @@ func (r *Review) validate(by authz.Principal) {
 
 // checkReading adds the warnings about the unsigned reading, or the reason why the log would refuse it.
 func (s *Service) checkReading(ctx context.Context, by authz.Principal, vehicle string, r *Review) error {
-	value, unit, ok := form.ParseMileage(r.Mileage, r.Unit)
+	value, unit, ok := form.ParseReading(r.Mileage, r.Unit)
 	if !ok {
 		return nil
 	}

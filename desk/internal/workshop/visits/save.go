@@ -156,7 +156,7 @@ func signReading(tx *submit.Tx, by authz.Principal, v *Visit, warnings []Warning
 			confirmed = append(confirmed, warning.Code)
 		}
 	}
-	v.Odometer, v.Unit, _ = form.ParseMileage(v.Mileage, v.Unit)
+	v.Odometer, v.Unit, _ = form.ParseReading(v.Mileage, v.Unit)
 	entry := readingEntry(v.Vehicle, v.Odometer, v.Unit, confirmed)
 	if withFiles { // otherwise the files are attached to the record of the work
 		entry.Attachments = v.UnsentFiles()

@@ -13,7 +13,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
-	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 )
@@ -79,7 +78,7 @@ func loadUnchecked(tx *store.Tx, id string) (*Visit, error) {
 		return nil, err
 	}
 	for _, r := range v.Outcome.Records {
-		if r.Type == rectype.CorrectionRequested && r.State == submit.Refused {
+		if r.FormID == id+correctionStep && r.State == submit.Refused {
 			v.Corrected = nil
 		}
 	}

@@ -50,8 +50,8 @@ func (in Input) validate(known []string) form.Errors {
 		if !slices.Contains(OdometerWork, in.OdometerWork) {
 			report("odometer", i18n.M("form.required"))
 		}
-		_, unitBefore, _ := form.ParseMileage(in.Mileage, in.Unit)
-		if _, unitAfter, ok := form.ParseMileage(in.OdometerAfter, unitBefore); !ok {
+		_, unitBefore, _ := form.ParseReading(in.Mileage, in.Unit)
+		if _, unitAfter, ok := form.ParseReading(in.OdometerAfter, unitBefore); !ok {
 			report("km_after", i18n.M("visit.error.mileage"))
 		} else if in.OdometerWork == "unit_changed" && unitAfter == unitBefore {
 			report("km_after", i18n.M("repair.error.unit"))

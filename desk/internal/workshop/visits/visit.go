@@ -101,7 +101,7 @@ func (in Input) HasWork() bool { return len(in.FilledLines()) > 0 }
 
 // Distance formats a typed mileage.
 func (in Input) Distance(typed string) i18n.Message {
-	if value, unit, ok := form.ParseMileage(typed, in.Unit); ok {
+	if value, unit, ok := form.ParseReading(typed, in.Unit); ok {
 		return i18n.Distance(value, unit)
 	}
 	return i18n.Raw(typed)
@@ -195,7 +195,7 @@ func (v *Visit) record(id int64) *submit.Record {
 
 // stepRecord returns the record that a step signed, or nil.
 func (v *Visit) stepRecord(step string) *submit.Record {
-	for i, r := range v.Outcome.Records {
+	for i, r := range slices.Backward(v.Outcome.Records) { // a stand-in may precede it
 		if r.FormID == v.ID+step {
 			return &v.Outcome.Records[i]
 		}
