@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/testsupport/nodetest"
 	"github.com/milepost-log/milepost/node"
 	"github.com/milepost-log/milepost/node/client"
@@ -85,11 +86,20 @@ func TestExtensionTypes(t *testing.T) {
 		}
 		draft.Subjects, err = def.SubjectsOf(draft.Body, nodetest.Dealer, record.VehicleSubject(vin), "")
 		nodetest.Must(t, err)
-		accept(h.Sign(draft, h.DealerSigner))
+		note := h.Sign(draft, h.DealerSigner)
+		if accept(note); def.Name != "odometer.reading/2" {
+			continue
+		}
+		standIn := h.Sign(effective.StandIn(h.Draft(vin), draft.Body, verify.Hex(verify.LeafHash(note))), h.DealerSigner)
+		accept(standIn)
+		sale := h.Draft(vin)
+		sale.Type = "vehicle.sold/1"
+		sale.Body = nodetest.JSONBody(t, `{"kind":"resale","reading_ref":%q}`, verify.Hex(verify.LeafHash(standIn)))
+		accept(h.Sign(sale, h.DealerSigner))
 	}
 	file, err := turin.Proof(t.Context(), record.VehicleSubject(vin), "workshop", "notices")
 	nodetest.Must(t, err)
-	for _, field := range []string{"awaiting_parts", "5SH0B", "wrong_vehicle", "replacement_type", "2031450"} {
+	for _, field := range []string{"awaiting_parts", "5SH0B", "wrong_vehicle", "replacement_type", "2031450", "stand_in"} {
 		if !bytes.Contains(file, []byte(field)) {
 			t.Errorf("the proof file lacks the record with %s", field)
 		}

@@ -51,6 +51,9 @@ func TestBackdatingNeverImprovesAnAnswer_Long(t *testing.T) {
 
 // correctOwn sometimes lets the adversary correct one of its own records, which it may do promptly.
 func correctOwn(adversary *simulate.Adversary, h *simulate.History) {
+	if adversary.Rand.IntN(2) == 0 {
+		return
+	}
 	trial := h.Clone()
 	hash := adversary.Correct(trial)
 	c := trial.Report().Found.Effective.Correction(hash)

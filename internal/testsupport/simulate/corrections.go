@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"slices"
+	"time"
 
 	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
@@ -26,7 +27,9 @@ func (a *Adversary) Correct(h *History) string {
 	switch a.Rand.IntN(4) {
 	case 0:
 	case 1:
-		draft = entry.Amendment("wrong_date", r.Body, a.day(h, readings, r.EventTime))
+		// A corrected date counts as if it had been entered originally, so choose it as of that time.
+		then := &History{Now: time.UnixMilli(target.Time).UTC()}
+		draft = entry.Amendment("wrong_date", r.Body, a.day(then, readings, r.EventTime))
 	default:
 		draft = entry.Amendment("entry_error", a.amend(target, pick(a.Rand, readings)), r.EventTime)
 	}
