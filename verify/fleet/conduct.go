@@ -1,0 +1,79 @@
+package fleet
+
+import (
+	"time"
+
+	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/internal/mileage"
+	"github.com/milepost-log/milepost/verify/judge"
+)
+
+// Conduct describes how members dealt with one vehicle. It uses the same rules as the buyer's verdict, and like the
+// verdict it accuses nobody.
+type Conduct struct {
+	Holdings       []Holding // in order of their dates
+	Contradictions []Contradiction
+	Late           []LateEntry // in log order
+}
+
+// Holding is a period in which a member had a vehicle for sale. It is inferred from purchases, sales, ends of leases
+// and repossessions. Private owners do not appear.
+type Holding struct {
+	Member string
+	From   string // YYYY-MM-DD; empty if only the sale was recorded
+	To     string // YYYY-MM-DD; empty if no later trade was recorded
+
+	// Decrease is true if an unexplained decrease may have happened during the holding: the period between its two
+	// readings overlaps the holding.
+	Decrease bool
+	// DecreaseAtPurchase is true if the lower reading of an unexplained decrease is from the day of the purchase.
+	DecreaseAtPurchase bool
+}
+
+// Contradiction is a pair of readings that cannot both be correct as they were entered.
+type Contradiction struct {
+	Earlier, Later string // leaf hashes, in hex
+	ChangeKM       int64  // negative for a decrease
+	Unexplained    bool   // it is a decrease without an innocent explanation
+}
+
+// LateEntry is a reading, odometer replacement or rollover that the verdict treats as logged late.
+type LateEntry struct {
+	Record    string // leaf hash, in hex
+	Member    string
+	Days      int64 // between its date and the day on which it was logged
+	Backdated bool  // its author could already see a later reading
+}
+
+// ConductOf examines one vehicle's history.
+func ConductOf(m *verify.Meaning, results []verify.Result) (c Conduct) {
+	analysis := mileage.Analyse(m, results)
+	contradictions := analysis.Contradictions()
+	for _, x := range contradictions {
+		change := judge.In("KMT", max(x.Distance(), -x.Distance()))
+		if x.Distance() < 0 {
+			change = -change
+		}
+		c.Contradictions = append(c.Contradictions, Contradiction{x.From.Hash, x.To.Hash, change, x.Unexplained()})
+	}
+	for _, h := range analysis.Holdings() {
+		holding := Holding{Member: h.Member}
+		if h.Bought || h.From != h.To {
+			holding.From = mileage.Date(h.From).Format(time.DateOnly)
+		}
+		if h.To != mileage.StillHeld {
+			holding.To = mileage.Date(h.To).Format(time.DateOnly)
+		}
+		for _, x := range contradictions {
+			holding.Decrease = holding.Decrease || x.Unexplained() && h.Covers(x.Step)
+			holding.DecreaseAtPurchase = holding.DecreaseAtPurchase || x.Unexplained() && h.Precedes(x.Step)
+		}
+		c.Holdings = append(c.Holdings, holding)
+	}
+	for _, r := range analysis.Late {
+		if !r.DescribesVehicle() {
+			c.Late = append(c.Late, LateEntry{r.Hash, r.Record.Author, r.LogDay - r.Day, r.Backdated})
+		}
+	}
+	return c
+}
