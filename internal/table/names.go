@@ -67,3 +67,16 @@ var (
 		"fahrzeug kfz wagen vehicule voiture veicolo vettura vehiculo coche veiculo carro viatura voertuig pojazd "+
 		"samochod vozidlo fordon bil arac автомобиль 車両 车辆", identifierWords)
 )
+
+const claimWords = "claim claimed claims loss incident accident event stated declared reported reading at of the " +
+	"schaden sinistre sinistro du de del"
+
+// Names of the columns in an insurer's table of claimed mileages.
+var (
+	ClaimedMileageColumn = NewVocabulary("mileage odometer odo value kilometerstand laufleistung kilometrage "+
+		"chilometraggio chilometri km kms kilometres kilometers mi miles", claimWords+" stand in")
+	ClaimDateColumn      = NewVocabulary("date day time datum schadendatum schadentag data", claimWords)
+	ClaimReferenceColumn = NewVocabulary("claim reference ref schadennummer schaden sinistre sinistro",
+		"no nr n number nummer numero id du de del")
+	UnitColumn = NewVocabulary("unit einheit unite unita", "mileage odometer")
+)

@@ -22,28 +22,15 @@ import (
 // MaxClaimBytes limits the size of a table of claims.
 const MaxClaimBytes = 16 << 20
 
-const (
-	claimWords = "claim claimed claims loss incident accident event stated declared reported reading at of the " +
-		"schaden sinistre sinistro du de del"
-	unitWords = "km kms kilometres kilometers mi miles"
-)
-
 // claimColumns recognises the column of each field by its name.
 var claimColumns = []struct {
 	field, what string
 	names       table.Vocabulary
 }{
 	{importer.FieldVehicle, "VIN", table.VINColumn},
-	{importer.FieldValue, "mileage", table.NewVocabulary(
-		"mileage odometer odo value kilometerstand laufleistung kilometrage chilometraggio chilometri "+unitWords, claimWords+" stand in")},
-	{importer.FieldEventTime, "date", table.NewVocabulary("date day time datum schadendatum schadentag data", claimWords)},
+	{importer.FieldValue, "mileage", table.ClaimedMileageColumn},
+	{importer.FieldEventTime, "date", table.ClaimDateColumn},
 }
-
-var (
-	unitColumn      = table.NewVocabulary("unit einheit unite unita", "mileage odometer")
-	referenceColumn = table.NewVocabulary("claim reference ref schadennummer schaden sinistre sinistro",
-		"no nr n number nummer numero id du de del")
-)
 
 // ReadClaims reads a CSV or XLSX table with a VIN, a mileage and a date in each row. The mapping is that of an import,
 // and may be nil. Columns that it does not name are recognised by their headers. A row that cannot be used is returned
@@ -115,7 +102,7 @@ func completeMapping(given *importer.Mapping, header []string) (*importer.Mappin
 		return nil, fault.New("import_header", "", problem).
 			WithHint("name the columns, such as --map vehicle=VIN,event_time=Date,value=Mileage,unit=km")
 	}
-	if i := slices.IndexFunc(header, unitColumn.Matches); i >= 0 && m.Constants[importer.FieldUnit] == "" {
+	if i := slices.IndexFunc(header, table.UnitColumn.Matches); i >= 0 && m.Constants[importer.FieldUnit] == "" {
 		m.Columns[importer.FieldUnit] = cmp.Or(named[importer.FieldUnit], header[i])
 	}
 	return &m, nil
@@ -131,7 +118,8 @@ func survey(t *table.Table, m *importer.Mapping) (map[int]Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	vin, reference := slices.Index(t.Header, m.Columns[importer.FieldVehicle]), slices.IndexFunc(t.Header, referenceColumn.Matches)
+	vin := slices.Index(t.Header, m.Columns[importer.FieldVehicle])
+	reference := slices.IndexFunc(t.Header, table.ClaimReferenceColumn.Matches)
 	value := slices.Index(t.Header, m.Columns[importer.FieldValue])
 	claims := map[int]Claim{}
 	for {

@@ -8,7 +8,8 @@
 //
 // A vehicle's owner can see each read of its history. The model therefore reads a history in the background only if
 // the vehicle has a current customer or an open case. Other vehicles are indexed from the member's own records, and
-// fetching those records is not logged as a read.
+// fetching those records is not logged as a read. Model.ReadEach reads any histories in bulk, for work that a user has
+// requested.
 //
 // The model trusts the responses of nodes. It checks no user permissions, so the services that call it must do so.
 package readmodel

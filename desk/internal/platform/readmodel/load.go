@@ -135,11 +135,5 @@ func (m *Model) updateSummary(ctx context.Context, h *History) error {
 	if stored == summarise(h) {
 		return nil
 	}
-	return m.cfg.DB.Update(ctx, func(tx *store.Tx) error {
-		id, err := ensureVehicle(tx, h.VIN)
-		if err != nil {
-			return err
-		}
-		return summarise(h).save(tx, id)
-	})
+	return m.cfg.DB.Update(ctx, h.Index)
 }

@@ -46,6 +46,7 @@ type Model struct {
 
 	observers  []Observer                              // not modified once Run has started
 	onCampaign func(tx *store.Tx, number string) error // likewise; may be nil
+	onChange   []func(tx *store.Tx, vin string) error  // likewise
 
 	syncing      sync.Mutex // held throughout Sync; guards casesChecked
 	casesChecked time.Time
@@ -75,6 +76,12 @@ func (m *Model) Observe(observer Observer) { m.observers = append(m.observers, o
 // transaction as Config.OnErasure. It must be called before Run.
 func (m *Model) ObserveCampaigns(observer func(tx *store.Tx, number string) error) {
 	m.onCampaign = observer
+}
+
+// ObserveHistories adds a function that is called when a vehicle's main history or the member's right to read it has
+// changed, in the same transaction as Config.OnErasure. It must be called before Run.
+func (m *Model) ObserveHistories(observer func(tx *store.Tx, vin string) error) {
+	m.onChange = append(m.onChange, observer)
 }
 
 // Run follows the log until ctx ends. It retries after every failure, and logs each new kind of failure once.

@@ -143,6 +143,13 @@ func (m *Model) announce(tx *store.Tx, change client.Change) error {
 			return err
 		}
 	}
+	if vin, ok := strings.CutPrefix(change.Subject, record.VehicleSubject("")); ok {
+		for _, observe := range m.onChange {
+			if err := observe(tx, vin); err != nil {
+				return err
+			}
+		}
+	}
 	switch number, isCampaign := strings.CutPrefix(change.Subject, record.CampaignSubject("")); {
 	case change.Kind == client.ChangeErased && m.cfg.OnErasure != nil:
 		return m.cfg.OnErasure(tx, Erasure{Record: change.Record, Digest: change.Digest})
