@@ -1,9 +1,11 @@
 package fleet
 
 import (
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/verify"
+	"github.com/milepost-log/milepost/verify/cases"
 	"github.com/milepost-log/milepost/verify/internal/mileage"
 	"github.com/milepost-log/milepost/verify/judge"
 )
@@ -14,6 +16,8 @@ type Conduct struct {
 	Holdings       []Holding // in order of their dates
 	Contradictions []Contradiction
 	Late           []LateEntry // in log order
+	// Withdrawers lists the members that withdrew an entry of their own, whether or not the withdrawal took effect.
+	Withdrawers []string
 }
 
 // Holding is a period in which a member had a vehicle for sale. It is inferred from purchases, sales, ends of leases
@@ -75,5 +79,19 @@ func ConductOf(m *verify.Meaning, results []verify.Result) (c Conduct) {
 			c.Late = append(c.Late, LateEntry{r.Hash, r.Record.Author, r.LogDay - r.Day, r.Backdated})
 		}
 	}
+	c.Withdrawers = withdrawers(m, results)
 	return c
+}
+
+func withdrawers(m *verify.Meaning, results []verify.Result) (members []string) {
+	withdrawals := map[string]bool{} // by leaf hash
+	for _, e := range m.Effects {
+		withdrawals[e.By] = withdrawals[e.By] || e.Kind == cases.Excluded && mileage.SelfCorrected(e)
+	}
+	for _, e := range results {
+		if e.Record != nil && withdrawals[verify.Hex(e.Hash)] && !slices.Contains(members, e.Record.Author) {
+			members = append(members, e.Record.Author)
+		}
+	}
+	return members
 }

@@ -41,6 +41,7 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 
 		cases.Casework(casesArea),
 		cases.Oversight(casesArea),
+		cases.Investigations(casesArea),
 
 		trade.Billing(tradeArea),
 		trade.Parts(tradeArea),

@@ -117,6 +117,9 @@ func TestEveryRouteWithEveryRole(t *testing.T) {
 	ids["segment"], ids["segmentcampaign"] = addSegmentWithCampaign(admin)
 	addPoorSurvey(t, admin, 1, "Timing belt")
 	deliverSurveys(admin, "method", "file")
+	ids["investigation"] = path.Base(admin.PostFiles("/investigations/new",
+		admin.Get("/investigations/new").Form("do=upload", "name", "Renewals"),
+		map[string][]byte{"file": []byte("VIN\n" + ids["vin"] + "\n")}).Path)
 	ids["flow"], ids["delivery"] = path.Base(surveyFlow), "1"
 
 	allowed := expectedAccess(t)

@@ -1,8 +1,10 @@
-// Package cases is the area of the desk for warranty claims, corrections, disputes and the auditors' statistics.
+// Package cases is the area of the desk for warranty claims, corrections, disputes, investigations and the auditors'
+// statistics.
 package cases
 
 import (
 	"github.com/milepost-log/milepost/desk/internal/cases/casework"
+	"github.com/milepost-log/milepost/desk/internal/cases/investigation"
 	"github.com/milepost-log/milepost/desk/internal/cases/oversight"
 	"github.com/milepost-log/milepost/desk/internal/workshop"
 )
@@ -10,8 +12,9 @@ import (
 // Area holds the services of this area and of those below it.
 type Area struct {
 	*workshop.Area
-	Cases     *casework.Service
-	Oversight *oversight.Service
+	Cases          *casework.Service
+	Oversight      *oversight.Service
+	Investigations *investigation.Service
 }
 
 // New builds the services.
@@ -22,5 +25,6 @@ func New(below *workshop.Area) *Area {
 		AccountName: a.Auth.Name,
 	})
 	a.Oversight = oversight.New(a.DB, a.Log, a.Model, a.Jobs)
+	a.Investigations = investigation.New(investigation.Config{DB: a.DB, Log: a.Log, Model: a.Model, Jobs: a.Jobs})
 	return a
 }

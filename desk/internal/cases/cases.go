@@ -46,6 +46,7 @@ func caseRequest(r *ui.Request, vin string) casework.Request {
 	return casework.Request{
 		By: r.Principal, Printer: r.Printer, VIN: vin,
 		Case: r.PathValue("case"), Opening: r.PathValue("what"), Visit: r.URL.Query().Get("visit"),
+		Ground: r.URL.Query().Get("claim"), Targets: r.URL.Query()["target"],
 	}
 }
 

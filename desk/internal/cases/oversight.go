@@ -20,6 +20,8 @@ func (p oversightPages) routes() []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /members", authz.ViewReports, p.show),
 		ui.Handle("POST /members", authz.ViewReports, p.start),
+		ui.Handle("GET /members/patterns", authz.ViewReports, p.patterns),
+		ui.Handle("GET /members/vehicles", authz.ViewReports, p.vehicles),
 	}
 }
 
@@ -63,14 +65,35 @@ func (p oversightPages) show(r *ui.Request) error {
 	table := ui.Table{Columns: r.SortableColumns("members", memberColumns...)}
 	for _, row := range rows {
 		_, cells := memberFigures(row)
+		for i, count := range oversight.TableCounts(row) {
+			if count > 0 && report.Patterns != nil {
+				cells[i].URL = figurePath(row.Member, oversight.TableFigures[i])
+			}
+		}
 		table.Rows = append(table.Rows, slices.Insert(cells, 0, ui.TextCell(name(row))))
 	}
-	page := ui.Page{Template: "oversight", Title: i18n.M("oversight.title"), Section: "members"}
-	return r.Render(http.StatusOK, page, struct {
-		oversight.Report
-		Auditor bool
-		Table   ui.Table
-	}{report, err == nil, table})
+	return renderOversight(r, oversightView{Report: report, Auditor: err == nil, Table: table})
+}
+
+// oversightView is the data of oversight.html.
+type oversightView struct {
+	oversight.Report
+	Auditor bool
+	Pattern oversight.Figure // empty for the table of readings
+	Tabs    ui.Tabs
+	Table   ui.Table
+}
+
+func renderOversight(r *ui.Request, view oversightView) error {
+	view.Tabs = ui.Tabs{Label: i18n.M("layout.tabs"), Links: []ui.Link{
+		{Label: i18n.M("column.readings"), URL: "/members", Current: view.Pattern == ""},
+	}}
+	for _, figure := range oversight.Patterns {
+		view.Tabs.Links = append(view.Tabs.Links, ui.Link{
+			Label: i18n.M("pattern." + string(figure)), URL: patternPath(figure), Current: figure == view.Pattern,
+		})
+	}
+	return r.Render(http.StatusOK, r.Page("oversight", "members", i18n.M("oversight.title")), view)
 }
 
 func (p oversightPages) start(r *ui.Request) error {

@@ -1,6 +1,8 @@
 package casework
 
 import (
+	"net/url"
+
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -15,6 +17,7 @@ import (
 type action struct {
 	form.Spec
 	visitPhotos []attachments.Attachment // photos of a visit that the user may send with the form
+	initial     url.Values               // replaces the initial values of fields; optional
 
 	// build converts validated input into the records to sign.
 	build func(in input) ([]submit.Entry, form.Errors)

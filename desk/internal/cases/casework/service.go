@@ -49,11 +49,21 @@ type Request struct {
 	Case    string // ID of an existing case
 	Opening string // if Case is empty, the kind of case to open: "claim", "wrong" (a correction) or "dispute"
 	Visit   string // optional ID of a visit, used to prefill the form that opens a case
+
+	// Ground and Targets prefill the form for a new dispute; see DisputePath.
+	Ground  string
+	Targets []string
 }
 
 // CasePath returns the escaped URL path of a case.
 func CasePath(vin, id string) string {
 	return "/cases/" + url.PathEscape(vin) + "/" + url.PathEscape(id)
+}
+
+// DisputePath returns the address of the form for a new dispute, with a ground and some entries preselected. The
+// ground may be empty.
+func DisputePath(vin, ground string, targets ...string) string {
+	return vehicles.Path(vin) + "/open/dispute?" + url.Values{"claim": {ground}, "target": targets}.Encode()
 }
 
 func (r Request) path() string {
@@ -152,7 +162,7 @@ func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) R
 		if a.Name == in.text("do") {
 			return in.View(a.Spec, s.cfg.DB.Now())
 		}
-		return new(intake.Form).View(a.Spec, s.cfg.DB.Now())
+		return (&intake.Form{Values: a.initial}).View(a.Spec, s.cfg.DB.Now())
 	}
 	p := &Page{VIN: r.VIN, Vehicle: w.history.Title(), Partial: w.history.Partial, Case: w.detail, Errors: errs}
 	if w.main != nil {

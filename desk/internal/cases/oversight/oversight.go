@@ -14,14 +14,13 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/verify/fleet"
 )
 
 const (
 	countJob      = "oversight"
 	reportSetting = "oversight.report"
-	batchSize     = 50 // vehicles per transaction
+	batchSize     = 100 // vehicles per transaction
 )
 
 // Report holds the most recently computed statistics.
@@ -32,6 +31,8 @@ type Report struct {
 	Vehicles   int             `json:"vehicles"`
 	Unreadable int             `json:"unreadable"` // number of vehicles omitted because records are withheld
 	Members    fleet.Scorecard `json:"members"`
+	// Patterns is nil if a previous version made the count. Such a count has not stored the vehicles behind its figures.
+	Patterns Tally `json:"patterns"`
 }
 
 // Service computes the statistics and returns the results.
@@ -82,10 +83,18 @@ func (s *Service) Start(ctx context.Context, by authz.Principal) error {
 			return err
 		}
 		if !report.Running {
-			report = Report{Started: tx.Now(), Running: true, Members: fleet.Scorecard{}}
+			if report, err = restart(tx); err != nil {
+				return err
+			}
 		}
 		return errors.Join(s.save(tx, report), audit.Record(tx, audit.Event{Account: by.Account, Action: "members.counted"}))
 	})
+}
+
+// restart discards the previous count.
+func restart(tx *store.Tx) (Report, error) {
+	report := Report{Started: tx.Now(), Running: true, Members: fleet.Scorecard{}, Patterns: Tally{}}
+	return report, tx.Exec(`DELETE FROM member_figures`)
 }
 
 func load(tx *store.Tx) (report Report, err error) {
@@ -112,6 +121,12 @@ func (s *Service) countBatch(ctx context.Context, _ string) error {
 	if err != nil || !report.Running {
 		return err
 	}
+	if report.Patterns == nil { // a previous version began this count
+		return s.db.Update(ctx, func(tx *store.Tx) error {
+			report, err := restart(tx)
+			return errors.Join(err, s.save(tx, report))
+		})
+	}
 	if err := s.model.Sync(ctx); err != nil { // The list of vehicles must be complete.
 		return jobs.Unavailable(err)
 	}
@@ -122,31 +137,72 @@ func (s *Service) countBatch(ctx context.Context, _ string) error {
 	if err != nil {
 		return err
 	}
-	for _, vin := range vins {
-		if err := s.count(ctx, vin, &report); err != nil {
-			return err
-		}
+	counted := make([]countedVehicle, len(vins))
+	err = s.model.ReadEach(ctx, vins, func(i int, history *readmodel.History) { counted[i] = count(history) })
+	if logclient.IsUnavailable(err) {
+		return jobs.Unavailable(err)
+	} else if err != nil {
+		return err
 	}
 	report.Running = len(vins) == batchSize
-	return s.db.Update(ctx, func(tx *store.Tx) error { return s.save(tx, report) })
+	return s.db.Update(ctx, func(tx *store.Tx) error {
+		for i, vehicle := range counted {
+			report.After = vins[i]
+			if err := vehicle.addTo(tx, &report); err != nil {
+				return err
+			}
+		}
+		return s.save(tx, report)
+	})
 }
 
-func (s *Service) count(ctx context.Context, vin string, report *Report) error {
-	var history *readmodel.History
-	err := client.Again(ctx, func() (err error) {
-		history, err = s.model.History(ctx, vin)
-		return err
-	})
-	switch report.After = vin; {
-	case logclient.IsUnavailable(err):
-		return jobs.Unavailable(err)
-	case logclient.IsForbidden(err), err == nil && !history.Complete():
-		report.Unreadable++
-	case err != nil:
-		return err
-	case len(history.Results) > 0:
-		report.Vehicles++
-		report.Members.Merge(fleet.Score(history.Meaning, history.Results, history.Response.Unattended))
+// countedVehicle holds the figures of one vehicle.
+type countedVehicle struct {
+	history  *readmodel.History // nil if the member may not read every record
+	table    fleet.Scorecard
+	patterns Tally
+}
+
+func count(history *readmodel.History) countedVehicle {
+	if history == nil || !history.Complete() {
+		return countedVehicle{}
 	}
-	return ctx.Err()
+	return countedVehicle{
+		history, fleet.Score(history.Meaning, history.Results, history.Response.Unattended),
+		TallyOf(history.Meaning, history.Results),
+	}
+}
+
+func (v countedVehicle) addTo(tx *store.Tx, report *Report) error {
+	switch {
+	case v.history == nil:
+		report.Unreadable++
+		return nil
+	case len(v.history.Results) == 0:
+		return nil
+	}
+	report.Vehicles++
+	report.Members.Merge(v.table)
+	report.Patterns.Add(v.patterns)
+
+	all := Tally{}
+	all.Add(v.patterns)
+	for member, row := range v.table {
+		for i, count := range TableCounts(*row) {
+			all.of(member)[TableFigures[i]] = count
+		}
+	}
+	for member, figures := range all {
+		for figure, count := range figures {
+			if count == 0 {
+				continue
+			}
+			err := tx.Exec(`INSERT INTO member_figures (member, figure, vin, count) VALUES (?, ?, ?, ?)`,
+				member, figure, v.history.VIN, count)
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return v.history.Index(tx)
 }
