@@ -88,8 +88,12 @@ func withdrawers(m *verify.Meaning, results []verify.Result) (members []string) 
 	for _, e := range m.Effects {
 		withdrawals[e.By] = withdrawals[e.By] || e.Kind == cases.Excluded && mileage.SelfCorrected(e)
 	}
+	withdraws := func(e verify.Result) bool {
+		c := m.Effective.Correction(verify.Hex(e.Hash))
+		return withdrawals[verify.Hex(e.Hash)] || c != nil && c.Target != nil && c.Version == nil
+	}
 	for _, e := range results {
-		if e.Record != nil && withdrawals[verify.Hex(e.Hash)] && !slices.Contains(members, e.Record.Author) {
+		if e.Record != nil && withdraws(e) && !slices.Contains(members, e.Record.Author) {
 			members = append(members, e.Record.Author)
 		}
 	}

@@ -68,7 +68,7 @@ func Investigations(a *Area) platform.Feature {
 		Assets:      investigationAssets,
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 45, Section: "investigations", Icon: "search", Label: allInvestigations.Label,
+				Position: 45, Section: "investigations", Icon: "filter", Label: allInvestigations.Label,
 				URL: allInvestigations.URL, Permission: investigation.View, Kinds: []string{"INS", "AUD"},
 			}},
 			Routes: pages.routes(),

@@ -101,5 +101,6 @@ var scenes = []func(*world){
 	handOver,
 	saveSegments,
 	countReadings,
+	investigateRenewals,
 	inviteColleagues,
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -37,6 +38,7 @@ type caseFile struct {
 	draft    input
 	host     string
 	currency string
+	now      time.Time
 }
 
 func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*workspace, error) {
@@ -51,7 +53,8 @@ func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*w
 	}
 	c := &caseFile{
 		Status: &history.Meaning.Cases[i], history: history, records: recordsOf(history, r.Case),
-		user: r.By, printer: r.Printer, draft: input{intake.Form{Values: draft}}, host: s.cfg.Log.Name(), currency: s.currency(ctx),
+		user: r.By, printer: r.Printer, draft: input{intake.Form{Values: draft}},
+		host: s.cfg.Log.Name(), currency: s.currency(ctx), now: s.cfg.DB.Now(),
 	}
 	if r.By.Can(authz.ViewPrices) {
 		if c.amounts, err = s.fetchAmounts(ctx, c.records); err != nil {
@@ -63,11 +66,14 @@ func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*w
 		return nil, err
 	}
 	known := history.Response.Known
-	position := position{status: c.Status, makers: known.Makers, calendars: known.Calendars, now: s.cfg.DB.Now()}
+	position := position{status: c.Status, makers: known.Makers, calendars: known.Calendars, now: c.now}
 	position.parties = s.cfg.Model.Parties(ctx, c.Status, known.Makers, position.now.UnixMilli())
 	turn := position.turn(r.By, s.actor(ctx, r.By))
 	w.main, w.others = c.offer(turn)
 	w.detail.Next = s.nextStep(ctx, position, turn)
+	if c.Kind == "dispute" {
+		c.hear(w.detail, turn)
+	}
 	return w, nil
 }
 

@@ -20,6 +20,7 @@ type Detail struct {
 	Stages   []Stage
 	Next     *NextStep // nil if the case is closed
 	Entries  []Entry
+	Hearing  *Hearing        // only for disputes
 	Plot     *vehicles.Chart // only for cases about mileage
 	Readings []Reading       // only for cases about mileage, newest first
 }

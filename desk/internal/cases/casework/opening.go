@@ -23,6 +23,8 @@ type opening struct {
 	history  *readmodel.History
 	visit    *visits.Visit // empty unless the user opened the form from a workshop visit
 	draft    url.Values
+	ground   string   // preselected in a dispute; may be empty
+	targets  []string // likewise
 	printer  *i18n.Printer
 	members  []*client.MemberAnswer
 	host     string
@@ -46,7 +48,7 @@ func (s *Service) loadOpening(ctx context.Context, r Request, draft url.Values) 
 		return nil, vehicles.ErrUnknown
 	}
 	o := &opening{
-		history: history, visit: &visits.Visit{}, draft: draft, printer: r.Printer,
+		history: history, visit: &visits.Visit{}, draft: draft, ground: r.Ground, targets: r.Targets, printer: r.Printer,
 		members: s.cfg.Log.Members(ctx), host: s.cfg.Log.Name(), currency: s.currency(ctx),
 		now: s.cfg.DB.Now().In(s.cfg.Log.Zone(ctx)),
 	}

@@ -101,7 +101,7 @@ func (c *caseFile) disputeStatements(body jcs.Value) (lines []i18n.Message) {
 	if body.Has("claim") {
 		lines = append(lines, vehicles.CodeLabel("dispute.ground", body.Get("claim").Str))
 	}
-	if remedy := body.Get("remedy").Str; remedy != "" && remedy != standardRemedy {
+	if remedy := body.Get("remedy").Str; remedy != "" && remedy != mileageRemedy && remedy != entryRemedy {
 		lines = append(lines, i18n.M("dispute.statement.remedy", "remedy", remedy))
 	}
 	if body.Has("outcome") {
@@ -139,7 +139,7 @@ func (c *caseFile) describeTarget(leaf string) i18n.Message {
 	}
 	r := result.Record
 	what := vehicles.Title(r)
-	if reading := recbody.ReadingOf(r.Body); r.Type == rectype.OdometerReading && reading.HasValue {
+	if reading := recbody.ReadingOf(r.Body); rectype.IsReading(r.Type) && reading.HasValue {
 		what = i18n.Distance(reading.Value, reading.Unit)
 	}
 	return i18n.M("case.target", "entry", what, "day", i18n.Day(r.EventTime.Format(time.DateOnly)))

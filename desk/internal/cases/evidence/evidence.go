@@ -5,7 +5,6 @@ package evidence
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -13,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/fleet"
@@ -49,15 +49,17 @@ type Entry struct {
 	InQuestion bool
 	Source     i18n.Message // how the odometer was read; empty if the entry has no reading
 	Documents  []vehicles.Document
-	Logged     time.Time
+	Delay      int              // whole days from the first record's date until it was logged
 	Late       *fleet.LateEntry // nil unless the verdict treats one of its records as late
 }
 
 // Timing states when the entry was logged.
 func (e Entry) Timing() i18n.Message {
 	switch {
+	case e.Late == nil && e.Delay < 1:
+		return i18n.M("evidence.same_day")
 	case e.Late == nil:
-		return i18n.Value(i18n.Date(e.Logged))
+		return i18n.M("evidence.later", "count", e.Delay)
 	case e.Late.Backdated:
 		return i18n.M("evidence.backdated", "count", e.Late.Days)
 	}
@@ -137,7 +139,10 @@ func (s *Sheet) findSuspects(contradictions []fleet.Contradiction) {
 }
 
 func describe(by authz.Principal, history *readmodel.History, event buyer.Event, focus Focus, late []fleet.LateEntry) Entry {
-	entry := Entry{Event: event, Logged: time.UnixMilli(event.Records[0].Time)}
+	entry := Entry{Event: event}
+	if first := event.Records[0]; first.Record != nil {
+		entry.Delay = int(time.UnixMilli(first.Time).Sub(first.Record.EventTime).Hours() / 24)
+	}
 	for _, result := range event.Records {
 		leaf, r := verify.Hex(result.Hash), result.Record
 		if r == nil {
@@ -146,7 +151,7 @@ func describe(by authz.Principal, history *readmodel.History, event buyer.Event,
 		entry.InQuestion = entry.InQuestion || slices.Contains(focus.Records, leaf) ||
 			slices.Contains(focus.Days, r.EventTime.Format(time.DateOnly))
 		entry.Documents = append(entry.Documents, vehicles.Documents(by, history, r)...)
-		if strings.HasPrefix(r.Type, "odometer.") && r.Body.Has("source") {
+		if rectype.IsReading(r.Type) {
 			entry.Source = vehicles.CodeLabel("evidence.source", r.Body.Get("source").Str)
 		}
 		if i := slices.IndexFunc(late, func(l fleet.LateEntry) bool { return l.Record == leaf }); i >= 0 {

@@ -61,7 +61,9 @@ func (c Comparison) Describe() i18n.Message {
 
 // Findings states what is in doubt: first the history, then each claim that it contradicts.
 func (r Result) Findings(lang i18n.Language) (all []i18n.Message) {
-	if r.Reason != nil {
+	if r.Verdict == buyer.No { // these sentences answer the buyer's question, so they need a subject
+		all = append(all, i18n.M("investigation.refuted", "reason", r.Reason[lang]))
+	} else if r.Reason != nil {
 		all = append(all, i18n.Raw(r.Reason[lang]))
 	}
 	for _, c := range r.Comparisons {
@@ -133,8 +135,8 @@ func compare(history *readmodel.History, claims []Claim) (all []Comparison) {
 	return all
 }
 
-// digest covers the verdict's doubts, the contradictions behind them, the conflicting claims and every decision. A
-// routine record that changes none of these leaves it unchanged.
+// digest covers the verdict's doubts, the contradictions behind them, the conflicting claims, and every correction
+// and decision. A routine record that changes none of these leaves it unchanged.
 func digest(history *readmodel.History, comparisons []Comparison) string {
 	hash := sha256.New()
 	for i, reason := range history.Verdict.Reasons {
@@ -149,6 +151,9 @@ func digest(history *readmodel.History, comparisons []Comparison) string {
 		if c.Conflicts() {
 			fmt.Fprintln(hash, c.Value, c.Unit, c.Outcome, c.DifferenceKM)
 		}
+	}
+	for _, entry := range history.Meaning.Effective.Changed() {
+		fmt.Fprintln(hash, entry.Hash, entry.State, len(entry.Corrections))
 	}
 	for _, c := range history.Meaning.Cases {
 		for _, decision := range c.Decisions {
