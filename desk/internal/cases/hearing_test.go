@@ -109,6 +109,13 @@ func TestAnyEntryCanBeDisputed(t *testing.T) {
 		t.Errorf("the visit must be struck out and its mileage retained; the last reading is %+v", answer.LastReading)
 	}
 
+	// An auditor may read the whole history, but not the parties' letters.
+	analyst := c.log.Desk(auditor).Hire("Ana", authz.Reception)
+	letter := analyst.Get(upload(analyst, "VIN\n"+vin(1)+"\n").Path + "/vehicles/" + vin(1)).URLs(`.+/documents/.+`)[0]
+	if c.arbitrator.Get(letter).Shows("Our account."); analyst.Try(letter).Lacks("Our account.").Status == http.StatusOK {
+		t.Error("the analyst can open a letter of another member's case")
+	}
+
 	// Turin replaced an odometer, but logged that only after Lyon had read the new one.
 	read(c.log, desktest.Lyon, vin(2), 131_000, "service_in", 400)
 	read(c.log, desktest.Lyon, vin(2), 9_400, "service_in", 0)

@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/record"
 )
 
 var vin = desktest.VIN
@@ -126,6 +129,12 @@ func TestAnInvestigationFollowsTheRightToRead(t *testing.T) {
 	analyst.Get(list + "/vehicles/" + vin(1)).Shows("Officina di Torino").Lacks(msg("pattern.caution"))
 	analyst.Get("/members/patterns").Shows(msg("oversight.not_auditor"))
 	analyst.Get("/members/vehicles?figure=held&member=" + desktest.Turin).Shows(msg("oversight.not_auditor"))
+
+	access, _, err := log.As(auditor).History(t.Context(), record.VehicleSubject(vin(1)), url.Values{"with": {"access"}})
+	desktest.Must(t, err)
+	if !slices.ContainsFunc(access.Entries, func(e client.HistoryEntry) bool { return strings.Contains(e.Note, "access.used/1") }) {
+		t.Error("the log does not record that the grant was used")
+	}
 
 	granted := grant(log, vin(2), `"all"`, time.Hour)
 	log.Advance(11 * time.Minute)

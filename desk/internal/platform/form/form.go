@@ -112,7 +112,7 @@ type Spec struct {
 	Facts    []Fact // shown above the fields
 	Fields   []Field
 	AddRow   i18n.Message // label of an optional button that submits more=1 to request another inline row
-	Preview  i18n.Message // label of an optional button that submits more=1 to show the form again with its effect
+	Preview  i18n.Message // label of an optional button that submits more=1 and returns to the anchor #do
 	Submit   i18n.Message // label of the submit button
 	Footnote i18n.Message
 }
