@@ -39,6 +39,7 @@ type Contradiction struct {
 	Earlier, Later string // leaf hashes, in hex
 	ChangeKM       int64  // negative for a decrease
 	Unexplained    bool   // it is a decrease without an innocent explanation
+	Suspect        string // leaf hash of the reading that is probably an entry error; empty if neither is
 }
 
 // LateEntry is a reading, odometer replacement or rollover that the verdict treats as logged late.
@@ -58,7 +59,11 @@ func ConductOf(m *verify.Meaning, results []verify.Result) (c Conduct) {
 		if x.Distance() < 0 {
 			change = -change
 		}
-		c.Contradictions = append(c.Contradictions, Contradiction{x.From.Hash, x.To.Hash, change, x.Unexplained()})
+		contradiction := Contradiction{Earlier: x.From.Hash, Later: x.To.Hash, ChangeKM: change, Unexplained: x.Unexplained()}
+		if x.Suspect.Reading != nil && !x.Unexplained() {
+			contradiction.Suspect = x.Suspect.Hash
+		}
+		c.Contradictions = append(c.Contradictions, contradiction)
 	}
 	for _, h := range analysis.Holdings() {
 		holding := Holding{Member: h.Member}

@@ -88,6 +88,13 @@ func TestDecreasesAreAttributedToHoldings(t *testing.T) {
 			},
 			[]fleet.Holding{{Member: "a", To: "2024-04-01"}, {Member: "a", To: "2025-09-01"}},
 		},
+		"the date of the purchase was corrected": {
+			func(c *tradedCar) {
+				purchase := c.read("a", "2024-05-01", 103_000, "purchase")
+				c.Effects = []cases.Effect{{Target: purchase, By: "d", Case: "c", Kind: cases.Replaced, EventTime: "2024-04-29T10:00:00Z"}}
+			},
+			[]fleet.Holding{{Member: "a", From: "2024-04-29"}},
+		},
 		"an arbitrator has removed the false reading": {
 			func(c *tradedCar) {
 				c.read("a", "2024-05-01", 103_000, "purchase")
@@ -119,5 +126,15 @@ func TestBackdatingDoesNotHideADecrease(t *testing.T) {
 	}
 	if want := []fleet.LateEntry{{Record: late, Member: "a", Days: 60, Backdated: true}}; !reflect.DeepEqual(conduct.Late, want) {
 		t.Errorf("late entries: got %+v, want %+v", conduct.Late, want)
+	}
+}
+
+func TestAnEntryErrorIsNoDecreaseWhileHeld(t *testing.T) {
+	car := newTradedCar()
+	car.read("a", "2024-05-01", 103_000, "purchase")
+	typo := car.Read("a", time.Date(2024, 5, 20, 0, 0, 0, 0, time.UTC), 10_305, "KMT")
+	car.read("a", "2024-06-01", 103_100, "sale")
+	if c := car.conduct(); len(c.Contradictions) != 1 || c.Contradictions[0].Suspect != typo || c.Holdings[0].Decrease {
+		t.Errorf("got %+v", c)
 	}
 }

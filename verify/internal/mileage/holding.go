@@ -2,7 +2,6 @@ package mileage
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 
@@ -28,14 +27,8 @@ type Holding struct {
 
 // Holdings lists the holdings in order of their dates. A trade counts even if its record was withdrawn or found false.
 func (a *Analysis) Holdings() (all []Holding) {
-	trades := slices.DeleteFunc(slices.Collect(maps.Values(a.history.byHash)), func(e entry) bool {
-		return !isTrade(e.Record) && !isPurchase(e.Record)
-	})
-	slices.SortFunc(trades, func(x, y entry) int {
-		return cmp.Or(cmp.Compare(Day(x.Record.EventTime), Day(y.Record.EventTime)), cmp.Compare(x.Index, y.Index))
-	})
-	for _, e := range trades {
-		member, day, buys := e.Record.Author, Day(e.Record.EventTime), isPurchase(e.Record)
+	for _, e := range a.View.trades() {
+		member, day, buys := e.Record.Author, e.day, isPurchase(e.Record)
 		if n := len(all) - 1; n >= 0 {
 			switch last := &all[n]; {
 			case last.Member == member && buys && (last.To == StillHeld || last.From == day):
@@ -54,6 +47,27 @@ func (a *Analysis) Holdings() (all []Holding) {
 		}
 		all = append(all, next)
 	}
+	return all
+}
+
+// trade is the record of a purchase or sale, with its date after any correction.
+type trade struct {
+	entry
+	day int64
+}
+
+func (v *View) trades() (all []trade) {
+	for hash, e := range v.history.byHash {
+		if !isTrade(e.Record) && !isPurchase(e.Record) {
+			continue
+		}
+		t := trade{e, Day(cmp.Or(v.history.inForce(e).Record, e.Record).EventTime)}
+		if p, isReading := v.points[hash]; isReading && hasValue(p.Reading) {
+			t.day = p.Day
+		}
+		all = append(all, t)
+	}
+	slices.SortFunc(all, func(x, y trade) int { return cmp.Or(cmp.Compare(x.day, y.day), cmp.Compare(x.Index, y.Index)) })
 	return all
 }
 
