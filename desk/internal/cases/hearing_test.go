@@ -126,7 +126,7 @@ func TestAnyEntryCanBeDisputed(t *testing.T) {
 		t.Fatalf("before the decision, the verdict is %s", state)
 	}
 	page := c.dispute(c.author, vin(2), "other", replaced).Shows(msg("dispute.hint.replacement"))
-	if state := c.decide(c.arbitrator, page, vin(2), "found0", "actual").State; state != buyer.Careful {
+	if state := c.decide(c.arbitrator, page, vin(2), "found0", "actual").State; state != buyer.Yes {
 		t.Errorf("after the replacement is confirmed, the verdict is %s", state)
 	}
 }

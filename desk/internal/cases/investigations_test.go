@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -158,9 +160,9 @@ func TestACheckResumesAfterARestart(t *testing.T) {
 	desk := log.Desk(auditor)
 	analyst := desk.Hire("Ana", authz.Reception)
 	trade(log, vin(230), 81_700)
-	file := "VIN\n"
-	for n := range 231 { // more than one batch
-		file += vin(n) + "\n"
+	file := "VIN\nshort/AB12345\n"
+	for n := range 230 { // more than one batch
+		file += vin(n+1) + "\n"
 	}
 	log.Stop()
 	values := analyst.Get("/investigations/new").Form("do=upload", "name", "Renewals")
@@ -178,6 +180,38 @@ func TestACheckResumesAfterARestart(t *testing.T) {
 	}
 	wantListed(t, analyst, lists[0], "open", vin(230)).
 		Shows(msg("investigation.unchecked", "count", "230")).Lacks(msg("investigation.running"))
+}
+
+// A previous version stored totals without the vehicles behind them.
+func TestACountByAPreviousVersion(t *testing.T) {
+	t.Parallel()
+	desk := desktest.StartLog(t).Desk(auditor)
+	user := desk.AddUser(authz.Principal{Name: "Rea", Role: authz.Reader})
+	trade(desk.Cluster, vin(1), 81_700)
+	var rows, want, got []string
+	for n := range store.PageSize + 5 {
+		rows = append(rows, fmt.Sprintf(`%[1]q: {"member": %[1]q, "vehicles": 1, "readings": 1}`, dealer(n)))
+		want = append(want, dealer(n))
+	}
+	setReport := func(running bool) {
+		storetest.Update(t, desk.DB, func(tx *store.Tx) error {
+			return tx.SetSetting("oversight.report", fmt.Sprintf(`{"started": "2026-01-02T03:04:05Z", "running": %t,
+				"after": %q, "vehicles": 45, "members": {%s}}`, running, vin(9), strings.Join(rows, ",")))
+		})
+	}
+	setReport(false)
+	first := user.Get("/members").Shows(msg("oversight.count_again"))
+	for _, page := range []*desktest.Page{first, user.Get(first.Link(msg("list.next")).Attr("href"))} {
+		got = append(got, regexp.MustCompile(`dealer\d+\.example`).FindAllString(page.Text(), -1)...)
+	}
+	if links := first.URLs(`^/members/vehicles.*`); !slices.Equal(got, want) || len(links) > 0 {
+		t.Errorf("the pages list %v, and link to %v", got, links)
+	}
+
+	setReport(true) // an interrupted count begins again
+	user.Post("/members", nil)
+	desk.Drain()
+	user.Get("/members/patterns").Shows(msg("oversight.basis", "vehicles", "1"), "Torino").Lacks(msg("oversight.count_again"))
 }
 
 func TestFiguresLeadToTheirVehicles(t *testing.T) {

@@ -63,6 +63,7 @@ func (p oversightPages) show(r *ui.Request) error {
 		slices.Reverse(rows)
 	}
 	table := ui.Table{Columns: r.SortableColumns("members", memberColumns...)}
+	rows, table.Pager = pageOfMembers(r, "members", rows, func(row fleet.MemberRow) string { return row.Member })
 	for _, row := range rows {
 		_, cells := memberFigures(row)
 		for i, count := range oversight.TableCounts(row) {

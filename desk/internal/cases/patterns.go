@@ -35,14 +35,8 @@ func (p oversightPages) patterns(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	if after := r.FormValue("after"); after != "" { // an unknown cursor yields the first page
-		ranking = ranking[slices.IndexFunc(ranking, func(c oversight.Comparison) bool { return c.Member == after })+1:]
-	}
-	var next string
-	if len(ranking) > store.PageSize {
-		ranking, next = ranking[:store.PageSize], ranking[store.PageSize-1].Member
-	}
-	table := ui.NewTable(r.Pager("after", next), i18n.M("column.member"), i18n.M("pattern."+string(figure.Base())),
+	ranking, pager := pageOfMembers(r, "after", ranking, func(c oversight.Comparison) string { return c.Member })
+	table := ui.NewTable(pager, i18n.M("column.member"), i18n.M("pattern."+string(figure.Base())),
 		i18n.M("pattern.affected"), i18n.M("pattern.share"), i18n.M("pattern.peers"), i18n.M("pattern.assessment"))
 	for _, c := range ranking {
 		base, affected, peers := ui.NumberCell(int64(c.Own.Of)), ui.NumberCell(int64(c.Own.Count)), ui.Cell{}
@@ -57,6 +51,16 @@ func (p oversightPages) patterns(r *ui.Request) error {
 		table.Rows = append(table.Rows, []ui.Cell{name, base, affected, shareCell(c.Own), peers, assessmentCell(c)})
 	}
 	return renderOversight(r, oversightView{Report: report, Auditor: true, Pattern: figure, Table: table})
+}
+
+// pageOfMembers returns one page of a list that has a row for each member. An unknown cursor yields the first page.
+func pageOfMembers[Row any](r *ui.Request, param string, rows []Row, member func(Row) string) ([]Row, ui.Pager) {
+	after := r.FormValue(param)
+	rows = rows[slices.IndexFunc(rows, func(row Row) bool { return member(row) == after })+1:]
+	if len(rows) <= store.PageSize {
+		return rows, r.Pager(param, "")
+	}
+	return rows[:store.PageSize], r.Pager(param, member(rows[store.PageSize-1]))
 }
 
 // shareCell shows a rate with its confidence interval.

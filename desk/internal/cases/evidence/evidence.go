@@ -37,8 +37,8 @@ type Sheet struct {
 	Total   int             // number of entries in the whole history
 	Holders []Holder
 
-	// Suspects lists the leaf hashes of the lower readings of unexplained decreases, or else of the readings in any
-	// other contradiction.
+	// Suspects lists the leaf hashes of the lower readings of unexplained decreases, or else of the readings that
+	// may be wrong in any other contradiction.
 	Suspects []string
 	Rollback bool // there is an unexplained decrease
 }
@@ -132,6 +132,8 @@ func (s *Sheet) findSuspects(contradictions []fleet.Contradiction) {
 		switch {
 		case x.Unexplained:
 			s.Suspects = append(s.Suspects, x.Later)
+		case !s.Rollback && x.Suspect != "":
+			s.Suspects = append(s.Suspects, x.Suspect)
 		case !s.Rollback:
 			s.Suspects = append(s.Suspects, x.Earlier, x.Later)
 		}
