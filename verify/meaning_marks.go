@@ -115,7 +115,9 @@ func (m *Meaning) markChanges(k *Known) {
 			continue
 		}
 		for _, target := range s.Targets {
-			if m.Effective.Entry(target) != nil && !slices.Contains(marked, target) {
+			// A dispute about a correction case is marked on the reading that the case concerns.
+			e := m.Effective.Entry(target)
+			if e != nil && (e.Original.Def == nil || e.Original.Def.Case != "correction") && !slices.Contains(marked, target) {
 				marked = append(marked, target)
 				m.mark(target, Mark{Code: MarkDisputed, Unclear: s.Unclear})
 			}

@@ -8,6 +8,7 @@ var warnings = Section{Title: "Warnings",
 	Codes: []Code{
 		{Name: "first_record", Means: "this is the first record for the VIN", Do: "check the VIN against the vehicle"},
 		{Name: "check_digit", Means: "the VIN's check digit does not match", Do: "check the VIN against the vehicle"},
+		{Name: "needs_decision", Means: "the withdrawal or amendment takes effect only after an arbitrator's decision", Do: "submit it, then dispute it to have it confirmed"},
 		{Name: "noncharacter", Means: "the text contains a Unicode noncharacter, such as U+FFFF (RFC 7493)"},
 		{Name: "entered_twice",
 			Means: "the author has already entered an order, claim, test or return with this number for the vehicle"},

@@ -278,8 +278,12 @@ func (p *plot) splits(r *reporter, s scale) {
 		if e.rec == nil || e.rec.Type != rectype.OdometerReplaced && e.rec.Type != rectype.OdometerRollover {
 			continue
 		}
-		x := s.x(dayOf(record.FormatTime(e.rec.EventTime), s.from))
-		text := heading(r.Labelled(locale.List(r.number(e), e.Happened), e.What))
+		current := r.meaning.Effective.Version(e.hash, e.rec)
+		if current == nil {
+			continue
+		}
+		x := s.x(dayOf(record.FormatTime(current.EventTime), s.from))
+		text := heading(r.Labelled(locale.List(r.number(e), current.EventTime.Format(time.DateOnly)), e.What))
 		shape := "split"
 		if e.Uncounted != "" {
 			shape = "uncounted_split"

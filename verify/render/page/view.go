@@ -178,9 +178,9 @@ func scopeOf(r *reporter) string {
 // vehicleOf identifies the vehicle from the first record that describes it.
 func vehicleOf(r *reporter) (vehicle facts) {
 	var created jcs.Value
-	for _, e := range r.entries {
-		if e.rec != nil && e.rec.Type == rectype.VehicleCreated && e.res.Subject == r.report.Subject {
-			created = e.rec.Body
+	for _, e := range r.meaning.InForce(r.report.Results) {
+		if e.Record != nil && e.Record.Type == rectype.VehicleCreated && e.Subject == r.report.Subject {
+			created = e.Record.Body
 			break
 		}
 	}

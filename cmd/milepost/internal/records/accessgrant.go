@@ -158,7 +158,7 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 	if n.draft.ID, err = record.NewUUIDv7(command.Now(), rand.Reader); err != nil {
 		return nil, err
 	}
-	if err := n.requireHistory(c, out.session); err != nil {
+	if err := n.requireHistory(c, out); err != nil {
 		return nil, err
 	}
 	text, err := n.text()
@@ -170,10 +170,10 @@ func (n *newDraft) grant(c *cli.Context, out *sending, vin string, body jcs.Valu
 
 // requireHistory checks that the vehicle has records, to catch a mistyped VIN. If the grant's basis is "presence", it also
 // adds a reference to the odometer reading that the author took today.
-func (n *newDraft) requireHistory(c *cli.Context, s *command.Session) error {
+func (n *newDraft) requireHistory(c *cli.Context, out *sending) error {
 	var h *client.HistoryAnswer
 	err := client.Again(c.Context, func() (err error) {
-		h, _, err = s.Client.History(c.Context, n.vehicle, nil)
+		h, _, err = out.session.Client.History(c.Context, n.vehicle, nil)
 		return err
 	})
 	if fleet.MayRefuse(fault.Code(err)) {
@@ -190,8 +190,15 @@ func (n *newDraft) requireHistory(c *cli.Context, s *command.Session) error {
 	}
 	today := n.draft.EventTime[:len(time.DateOnly)]
 	for _, e := range slices.Backward(results) {
-		if r := e.Record; r != nil && r.Type == rectype.OdometerReading && r.Author == n.draft.Author && r.EventTime.Format(time.DateOnly) == today {
+		if r := e.Record; r != nil && rectype.IsReading(r.Type) && r.Author == n.draft.Author && r.EventTime.Format(time.DateOnly) == today {
 			n.draft.Body = n.draft.Body.With("reading_ref", jcs.Text(verify.Hex(e.Hash)))
+			if r.Type == rectype.OdometerReading2 {
+				text, err := n.text()
+				if err == nil {
+					_, err = out.addStandIns(c, n, text, nil)
+				}
+				return err
+			}
 			return nil
 		}
 	}
