@@ -57,7 +57,7 @@ func (h withCodes) WithGroup(name string) slog.Handler { return withCodes{h.Hand
 func (n *Node) logChanges(ctx context.Context) {
 	// The initial value ensures that readiness is logged even if the node is ready at the first check.
 	was := struct{ leader, notReady string }{notReady: "starting"}
-	for lifecycle.Sleep(ctx, 500*time.Millisecond) {
+	for lifecycle.Tick(ctx, 500*time.Millisecond) {
 		if !n.log.Enabled(ctx, slog.LevelWarn) {
 			continue // the checks are the largest periodic work of an idle node
 		}

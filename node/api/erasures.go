@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/node/fsm"
 	"github.com/milepost-log/milepost/node/heads"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -72,7 +73,7 @@ type erasure struct {
 }
 
 func (e *erasures) run(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
+	tick := lifecycle.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
 		select {

@@ -38,6 +38,13 @@ type readLogger struct {
 	interval     time.Duration
 	wake         chan struct{}
 	rejected     atomic.Int64 // number of reads that a full queue has rejected since the last warning
+	start        atomic.Pointer[loggingStart]
+}
+
+// loggingStart is the result of readsSince for the governance history that ends with a given entry.
+type loggingStart struct {
+	latest verify.Entry
+	since  int64
 }
 
 func newReadLogger(srv *Server, interval time.Duration) *readLogger {
@@ -202,6 +209,23 @@ func (l *readLogger) sign(r pendingRead) ([]byte, error) {
 		return nil, err
 	}
 	return record.Sign(text, l.signer)
+}
+
+// since is like readsSince, but parses the governance records only after they have changed.
+func (l *readLogger) since(view *log.View) (int64, error) {
+	entries, err := view.History(record.Governance)
+	if err != nil || len(entries) == 0 {
+		return 0, err
+	}
+	latest := entries[len(entries)-1]
+	if known := l.start.Load(); known != nil && known.latest == latest {
+		return known.since, nil
+	}
+	since, err := readsSince(view)
+	if err == nil {
+		l.start.Store(&loggingStart{latest, since})
+	}
+	return since, err
 }
 
 // readsSince returns the log time, in milliseconds, at which the rules most recently enabled access.read records. It

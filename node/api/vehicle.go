@@ -144,7 +144,7 @@ func (rd *reading) answer(h *heads.Head, subject string, with *historyOptions) (
 	}
 	if slices.Contains(with.histories, "access"+strings.TrimPrefix(subject, "vehicle")) && hasReads(subject) {
 		var err error
-		if out.ReadsSince, err = readsSince(h.View); err != nil {
+		if out.ReadsSince, err = rd.srv.reads.since(h.View); err != nil {
 			return nil, err
 		}
 	}

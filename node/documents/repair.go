@@ -12,6 +12,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // Run maintains the copies until ctx ends. It runs a repair pass every hour, shortly after a peer goes down or comes
@@ -25,7 +26,7 @@ func (c *Copies) Run(ctx context.Context, pace time.Duration) {
 	if pace > 0 && c.cfg.NoKey == nil {
 		background.Go(func() { c.scrub(ctx, pace) })
 	}
-	tick := time.NewTicker(pollInterval)
+	tick := lifecycle.NewTicker(pollInterval)
 	defer tick.Stop()
 	var up []string
 	delay := cmp.Or(c.Settle, settle)

@@ -36,7 +36,7 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 			records[i].Entry = e
 		}
 		err := parallel.Each(records, func(l *loaded) (err error) {
-			l.record, err = openRecord(view, l.Index)
+			l.record, err = openEntry(view, l.Entry)
 			return err
 		})
 		if err != nil {
@@ -53,19 +53,6 @@ func EachRecord(view *log.View, subject string, fn func(verify.Entry, *record.Re
 
 // recordsPerGroup limits the memory and goroutines that EachRecord needs for a long history.
 const recordsPerGroup = 128
-
-// openRecord reads and parses the record at a log index.
-func openRecord(view *log.View, index uint64) (*record.Record, error) {
-	leaf, err := view.Leaf(index)
-	if err != nil {
-		return nil, err
-	}
-	r, err := record.Open(leaf)
-	if err != nil {
-		return nil, fmt.Errorf("record at log index %d: %w", index, err)
-	}
-	return r, nil
-}
 
 // LedgerNotes gives the tree access to record bytes, which are stored only in the Raft log.
 type LedgerNotes struct{ Store *store.Store }

@@ -76,7 +76,7 @@ func New(cfg Config) *Attester {
 
 // RunTimestamps requests timestamps and copies them from peers until ctx ends.
 func (a *Attester) RunTimestamps(ctx context.Context) {
-	for lifecycle.Sleep(ctx, tickEvery) {
+	for lifecycle.Tick(ctx, tickEvery) {
 		listed := a.roster()
 		a.health.watchAnchors(listed)
 		a.stamper.tick(listed)

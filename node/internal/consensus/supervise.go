@@ -94,7 +94,7 @@ func (e *Engine) lastIndexDiverged() bool {
 // watchCommits stops a leader whose entries do not reach a majority. Raft would never step down in that case,
 // because heartbeats keep renewing the lease.
 func (e *Engine) watchCommits(ctx context.Context) {
-	tick := time.NewTicker(e.cfg.StuckAfter / 20)
+	tick := lifecycle.NewTicker(e.cfg.StuckAfter / 20)
 	defer tick.Stop()
 	var commit, term uint64
 	since := time.Now()

@@ -42,7 +42,7 @@ func (e *Engine) watchTransfers(ctx context.Context) {
 	// blocked adds up probe intervals instead of reading the clock, so that it excludes time when the process was
 	// suspended.
 	var blocked time.Duration
-	for lifecycle.Sleep(ctx, probeEvery) {
+	for lifecycle.Tick(ctx, probeEvery) {
 		if run := e.current.Load(); run == nil || !run.probeTransfer(ctx) {
 			blocked = 0
 			continue

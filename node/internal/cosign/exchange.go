@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 	"github.com/milepost-log/milepost/node/internal/peers"
 	"github.com/milepost-log/milepost/verify"
 )
@@ -110,7 +111,7 @@ func (x *Exchange) recheckPending() {
 // Run shares this node's cosigned checkpoints with all peers until ctx ends. This exposes a leader that shows
 // different trees to different nodes.
 func (x *Exchange) Run(ctx context.Context) {
-	tick := time.NewTicker(gossipEvery)
+	tick := lifecycle.NewTicker(gossipEvery)
 	defer tick.Stop()
 	var sent *ownHead
 	for {

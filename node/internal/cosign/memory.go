@@ -87,7 +87,7 @@ func (w *Witness) Forgotten() error {
 // Remember updates the cosignature marker until ctx ends, and once more afterwards.
 func (w *Witness) Remember(ctx context.Context) {
 	for running := true; running; {
-		running = lifecycle.Sleep(ctx, rememberEvery)
+		running = lifecycle.Tick(ctx, rememberEvery)
 		if c := w.memorable(); c != nil && c.Size > w.memory.saved && w.Forgotten() == nil {
 			w.memory.saved = c.Size
 			if err := durable.WriteFile(w.cfg.MarkerPath, []byte(c.Text()), 0o600); err != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/milepost-log/milepost/certs/durable"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 	"github.com/milepost-log/milepost/node/setback"
 )
 
@@ -47,7 +48,7 @@ func (g *Guard) MarkApplied() {
 // Run updates the progress marker until ctx ends. It also signals Woken when the wall clock jumps, because the
 // machine may have been suspended or restored from a memory snapshot.
 func (g *Guard) Run(ctx context.Context) {
-	mark, check := time.NewTicker(markEvery), time.NewTicker(time.Second)
+	mark, check := lifecycle.NewTicker(markEvery), lifecycle.NewTicker(time.Second)
 	defer mark.Stop()
 	defer check.Stop()
 	begun, wall := time.Now(), g.cfg.Wall()

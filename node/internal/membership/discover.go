@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/certs"
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/node/client"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // discoverEvery is the interval between discovery attempts.
@@ -20,7 +21,7 @@ const discoverEvery = 2 * time.Second
 // the peers may have rotated their keys or changed their addresses, or this node may have been removed. Raft
 // connections then fail, so the node cannot learn of the change through Raft.
 func (m *Manager) Discover(ctx context.Context) {
-	tick := time.NewTicker(discoverEvery)
+	tick := lifecycle.NewTicker(discoverEvery)
 	defer tick.Stop()
 	for {
 		select {

@@ -66,7 +66,7 @@ const reconcileEvery = 500 * time.Millisecond
 // A new node joins immediately, as a non-voter, because the checkpoint that covers its registration may need its
 // cosignature. For the same reason, a removed node stays until the checkpoint that covers its removal is stored.
 func (m *Manager) Reconcile(ctx context.Context) {
-	tick := time.NewTicker(reconcileEvery)
+	tick := lifecycle.NewTicker(reconcileEvery)
 	defer tick.Stop()
 	var barrierTerm uint64 // latest term in which this leader has applied all earlier entries
 	for {
