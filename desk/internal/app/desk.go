@@ -46,6 +46,7 @@ type Config struct {
 	Log        *slog.Logger
 
 	WebhookAllow webhooks.AllowList // permitted destinations of webhooks; none by default
+	Disposable   bool               // see store.Config.Disposable
 }
 
 // Desk is an open desk, with the services of all areas. Handler serves its pages, and Run does its background work.
@@ -129,7 +130,9 @@ func openDatabase(ctx context.Context, cfg Config) (db *store.DB, unlock func() 
 	if unlock, err = store.Lock(cfg.Dir); err != nil {
 		return nil, nil, err
 	}
-	database := store.Config{Path: filepath.Join(cfg.Dir, store.FileName), Seed: key.Seed, Now: cfg.Now, Log: cfg.Log}
+	database := store.Config{
+		Path: filepath.Join(cfg.Dir, store.FileName), Seed: key.Seed, Now: cfg.Now, Log: cfg.Log, Disposable: cfg.Disposable,
+	}
 	if db, err = legacy.Open(ctx, database, cfg.Member); err != nil {
 		unlock()
 	}

@@ -76,10 +76,8 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 	if err := w.rewind(); err != nil {
 		return err
 	}
-	starting, started := context.WithTimeout(ctx, time.Minute)
-	defer started()
-	w.log, err = embed.Start(starting, embed.Config{
-		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now, Timeout: "1500ms",
+	w.log, err = embed.New(embed.Config{
+		Dir: cfg.Dir, Text: clusterFile, LastWord: embed.WriteFile(cfg.Dir, clusterFile), Now: w.now, Timeout: "3s",
 		// The nodes share one process and their data is disposable, so they can do less while they are idle.
 		Each: func(_ string, c *node.Config) { c.IdleInterval, c.Scrub = 250*time.Millisecond, -1 },
 	})
@@ -87,6 +85,11 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 		return err
 	}
 	defer w.log.Stop()
+	for _, n := range w.log.Cluster.Nodes {
+		if err := w.log.Run(n.ID); err != nil {
+			return err
+		}
+	}
 
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -105,13 +108,16 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 
 // start opens the desks and creates their data. It returns the URL of the page on which visitors choose a role.
 func (w *world) start(cfg Config) string {
+	// The start allocates much and retains little, so collecting less often saves time at a small cost in memory.
+	defer debug.SetGCPercent(debug.SetGCPercent(300))
 	if cfg.Page != nil {
 		w.startWebsite(cfg)
 	}
-	for _, r := range roles {
-		if w.err == nil && w.desks[r.member] == nil {
-			w.startDesk(cfg, r.member)
-		}
+	w.startDesks(cfg) // meanwhile the nodes elect their leader
+	electing, elected := context.WithTimeout(w.ctx, time.Minute)
+	defer elected()
+	if w.err != nil || !w.check(w.log.Ready(electing)) {
+		return ""
 	}
 	if w.connectSystems(); w.err != nil {
 		return ""
@@ -135,8 +141,6 @@ func (w *world) start(cfg Config) string {
 // createHistory plays the scenes. Meanwhile the desks only run their jobs: a desk that followed the log would read
 // each history again after every record.
 func (w *world) createHistory() {
-	// The scenes allocate much and retain little, so collecting less often saves time at a small cost in memory.
-	defer debug.SetGCPercent(debug.SetGCPercent(300))
 	ctx, stop := context.WithCancel(w.ctx)
 	var jobs sync.WaitGroup
 	defer jobs.Wait()
@@ -201,27 +205,46 @@ func (w *world) startWebsite(cfg Config) {
 	}
 }
 
-func (w *world) startDesk(cfg Config, member string) {
-	listener, address := w.listen(0)
-	config := app.Config{
-		Cluster: w.log.Cluster, Member: member, URL: address.String(), Page: cfg.Page, Now: w.now,
-		Dir: filepath.Join(cfg.Dir, "desk", strings.ReplaceAll(member, "/", "_")),
+// startDesks opens the members' desks concurrently, and serves them.
+func (w *world) startDesks(cfg Config) {
+	type site struct {
+		staff, portal net.Listener
+		desk          *app.Desk
 	}
-	var portal net.Listener
-	if slices.ContainsFunc(roles, func(r role) bool { return r.member == member && !r.role.IsStaff() }) {
-		portal, address = w.listen(0)
-		config.PortalURL = address.String()
+	sites := map[string]*site{}
+	var opening errgroup.Group
+	for _, r := range roles {
+		if w.err != nil || sites[r.member] != nil {
+			continue
+		}
+		s, config := &site{}, app.Config{
+			Cluster: w.log.Cluster, Member: r.member, Page: cfg.Page, Now: w.now, Disposable: true,
+			Dir: filepath.Join(cfg.Dir, "desk", strings.ReplaceAll(r.member, "/", "_")),
+		}
+		var address *url.URL
+		s.staff, address = w.listen(0)
+		config.URL = address.String()
+		if slices.ContainsFunc(roles, func(other role) bool { return other.member == r.member && !other.role.IsStaff() }) {
+			s.portal, address = w.listen(0)
+			config.PortalURL = address.String()
+		}
+		sites[r.member] = s
+		opening.Go(func() (err error) {
+			s.desk, err = app.Open(w.ctx, config)
+			return err
+		})
 	}
-	if w.err != nil {
-		return
-	}
-	d, err := app.Open(w.ctx, config)
-	if !w.check(err) {
-		return
-	}
-	w.desks[member] = d
-	w.followers = append(w.followers, d.Run)
-	if w.serve(listener, d.Handler()); portal != nil {
-		w.serve(portal, d.PortalHandler())
+	w.check(opening.Wait())
+	for member, s := range sites {
+		if s.desk != nil {
+			w.desks[member] = s.desk // to be closed, even after an error
+		}
+		if w.err != nil {
+			continue
+		}
+		w.followers = append(w.followers, s.desk.Run)
+		if w.serve(s.staff, s.desk.Handler()); s.portal != nil {
+			w.serve(s.portal, s.desk.PortalHandler())
+		}
 	}
 }

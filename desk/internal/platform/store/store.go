@@ -45,6 +45,9 @@ type Config struct {
 
 	// ReadOnly opens an existing database without migrating it, for example to back up a running desk.
 	ReadOnly bool
+
+	// Disposable commits without waiting for the disk, so a power cut can destroy the database. Only the demo sets it.
+	Disposable bool
 }
 
 // DB is an open database. It is safe for concurrent use.
@@ -181,7 +184,11 @@ func (db *DB) settings(readOnly bool) string {
 		// Every page that misses the cache must be decrypted again. The default cache is only 2 MB.
 		return settings + `PRAGMA query_only = on; PRAGMA cache_size = -8192;`
 	}
-	return settings + `PRAGMA journal_mode = wal; PRAGMA synchronous = full; PRAGMA foreign_keys = on;
+	synchronous := "full"
+	if db.cfg.Disposable {
+		synchronous = "off"
+	}
+	return settings + `PRAGMA journal_mode = wal; PRAGMA synchronous = ` + synchronous + `; PRAGMA foreign_keys = on;
 		PRAGMA secure_delete = on; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -16384;`
 }
 
