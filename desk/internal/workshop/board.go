@@ -6,7 +6,6 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/locale"
@@ -44,8 +43,7 @@ func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 		return nil, err
 	}
 	for _, l := range lanes {
-		orders, err := a.Visits.InWorkshop(r.Context(), r.Principal,
-			visits.ListFilter{Stages: l.stages, Sort: store.Sort{Column: "due"}, Limit: ui.MaxBoardCards + 1})
+		orders, err := a.Visits.DueFirst(r.Context(), r.Principal, l.stages, ui.MaxBoardCards+1)
 		if err != nil {
 			return nil, err
 		}
@@ -114,7 +112,7 @@ func (p visitPages) todos(r *ui.Request) (ui.Todos, error) {
 	if !r.Principal.Can(authz.EnterVisits) {
 		return ui.Todos{}, nil
 	}
-	page, err := p.Visits.InWorkshop(r.Context(), r.Principal, visits.ListFilter{Troubled: true, Limit: ui.MaxTodos})
+	page, err := p.Visits.Troubled(r.Context(), r.Principal, ui.MaxTodos)
 	return ui.FirstTodos(page, ui.Link{Label: i18n.M("orders.title"), URL: "/orders"}, func(order visits.Row) ui.Todo {
 		todo := ui.Todo{
 			Tone: "warn", Text: i18n.M("repair.declined"), Plate: order.Plate, URL: order.Path(),

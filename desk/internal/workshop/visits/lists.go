@@ -31,9 +31,11 @@ func (r Row) Title() string { return cmp.Or(r.VehicleName, r.Vehicle) }
 func (r Row) Current() bool { return r.State == Open || r.Stage == Booked || r.Stage == Ready }
 
 const (
-	// isCurrent is the condition of the index visits_open.
+	// isCurrent is the condition of the indexes visits_open and visits_board.
 	isCurrent  = `(state = 'open' OR stage IN ('booked', 'ready'))`
-	notRefused = `NOT EXISTS (SELECT 1 FROM records WHERE records.id = reading_id AND records.state = 'refused')`
+	notRefused = `coalesce(reading_id, 0) NOT IN (
+		SELECT id FROM records INDEXED BY records_outstanding WHERE state <> 'accepted' AND state = 'refused')`
+	dueDay = "coalesce(nullif(expected, ''), 'never')"
 	// rowJoins selects the vehicle's present customer for an order that can still change, and otherwise the customer
 	// for whom the work was done.
 	rowJoins = ` LEFT JOIN vehicles v ON v.vin = o.vehicle LEFT JOIN registrations r ON r.vehicle = v.id
@@ -62,7 +64,7 @@ func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Qu
 	return query, map[string]string{
 		"vehicle": vehicleName + " || o.vehicle", "plate": plate, "customer": "lower(" + customer + ")",
 		"state": "instr('booked diagnosing awaiting_approval awaiting_parts in_progress ready collected', stage)",
-		"due":   "coalesce(nullif(expected, ''), 'never')",
+		"due":   dueDay,
 	}, nil
 }
 
@@ -80,11 +82,9 @@ func (s *Service) rows(ctx context.Context, query store.Query) (store.Page[Row],
 
 // ListFilter selects and orders the current orders.
 type ListFilter struct {
-	Stages   []Stage // all if empty
-	Troubled bool    // only orders that are flagged, or whose estimate was declined
-	Sort     store.Sort
-	After    string
-	Limit    int // defaults to store.PageSize
+	Stages []Stage // all if empty
+	Sort   store.Sort
+	After  string
 }
 
 // InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
@@ -95,12 +95,40 @@ func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, f ListFilt
 	if err != nil {
 		return store.Page[Row]{}, err
 	}
-	if f.Troubled {
-		query.Where += ` AND (flagged OR state = 'open' AND stage = 'diagnosing' AND decision ->> 'revision' > 0
-			AND decision ->> 'approved' IS NULL)`
-	}
-	query.After, query.Limit = f.After, f.Limit
+	query.After = f.After
 	return s.rows(ctx, query.Sorted(f.Sort, sortable))
+}
+
+// DueFirst returns the current orders in some stages that are due first.
+func (s *Service) DueFirst(ctx context.Context, by authz.Principal, stages []Stage, limit int) (store.Page[Row], error) {
+	return s.firstCurrent(ctx, by, limit, "stage IN (SELECT value FROM json_each(?))", store.JSON(&stages))
+}
+
+// Troubled returns the current orders that are flagged or whose estimate was declined, with those due first.
+func (s *Service) Troubled(ctx context.Context, by authz.Principal, limit int) (store.Page[Row], error) {
+	return s.firstCurrent(ctx, by, limit, `(flagged OR state = 'open' AND stage = 'diagnosing'
+		AND decision ->> 'revision' > 0 AND decision ->> 'approved' IS NULL)`)
+}
+
+// firstCurrent chooses the orders from the index visits_board, and reads only their rows. The condition must use only
+// the columns of that index.
+func (s *Service) firstCurrent(
+	ctx context.Context, by authz.Principal, limit int, condition string, args ...any,
+) (store.Page[Row], error) {
+	scope, err := by.Scope(authz.EnterVisits)
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	inScope, scopeArgs := scope.SQL("vehicle")
+	chosen := `o.id IN (SELECT id FROM visits INDEXED BY visits_board WHERE ` + isCurrent + ` AND ` + inScope +
+		` AND ` + condition + ` AND ` + notRefused + ` ORDER BY ` + dueDay + `, id LIMIT ?)`
+	// The extra order reveals whether there are more.
+	query, sortable, err := rowQuery(by, "visits o", chosen, append(append(scopeArgs, args...), limit+1)...)
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	query.Limit = limit
+	return s.rows(ctx, query.Sorted(store.Sort{Column: "due"}, sortable))
 }
 
 // CountByStage counts the orders that InWorkshop lists.
@@ -112,7 +140,7 @@ func (s *Service) CountByStage(ctx context.Context, by authz.Principal) (counts 
 	inScope, args := scope.SQL("vehicle")
 	err = s.DB.View(ctx, func(tx *store.Tx) error {
 		return tx.Get(`SELECT json_group_object(stage, orders) FROM (SELECT stage, count(*) AS orders
-			FROM visits INDEXED BY visits_open WHERE `+inScope+` AND `+isCurrent+` AND `+notRefused+` GROUP BY stage)`,
+			FROM visits INDEXED BY visits_board WHERE `+inScope+` AND `+isCurrent+` AND `+notRefused+` GROUP BY stage)`,
 			args...).Scan(store.JSON(&counts))
 	})
 	return counts, err
