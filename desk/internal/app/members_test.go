@@ -32,9 +32,10 @@ func TestMembersDailyWork_Long(t *testing.T) {
 	c.importRecall()
 	c.grantAccess(desktest.VIN(1))
 	c.holdAndErase(desktest.VIN(1))
-	c.checkRecordPages()
 	c.countMembers()
 	t.Run("browser", c.browse)
+	c.correctEveryEntry(desktest.VIN(1), desktest.VIN(2), desktest.VIN(7), desktest.VIN(8))
+	c.checkRecordPages()
 }
 
 func (c *consortium) checkMenus() {

@@ -50,6 +50,8 @@ var recordPages = map[string][]string{
 	"/record/hold":              {"hold.placed"},
 	"/record/release":           {"hold.released"},
 	"/record/erase":             {"document.erased", "personal.erased"},
+	"/record/amend":             {"correction.amended"},
+	"/record/withdraw":          {"correction.withdrawn"},
 	"/record/outage":            {"outage.declared"},
 }
 
@@ -65,9 +67,6 @@ func TestEveryRecordTypeHasAPage(t *testing.T) {
 		// Staff need no page for records signed with admin or governor keys, because the desk never holds those
 		// keys. They also need no page for records that nodes or the desk write automatically.
 		byStaff := !definition.Governed() && definition.Writers[0] != record.WriterNode && definition.Name != "audit.anchor/1"
-		if definition.Extension && pages[definition.Name] == "" && definition.Field("target") != nil {
-			continue // withdrawals and amendments are entered by command
-		}
 		if page := pages[strings.Replace(definition.Name, "/2", "/1", 1)]; byStaff != (page != "") {
 			t.Errorf("%s: written by staff: %t, page: %q", definition.Name, byStaff, page)
 		} else if byStaff {

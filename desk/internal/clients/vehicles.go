@@ -152,6 +152,9 @@ func (p vehiclePages) serveRequest(open requestOpener) ui.Handler {
 			switch errs, invalid := errors.AsType[form.Errors](err); {
 			case invalid:
 				view.Values, view.Errors = posted.Values, errs
+				if request.Questions != nil {
+					view.Fields = append(view.Fields, request.Questions()...)
+				}
 			case err != nil:
 				return err
 			case result.Pending:

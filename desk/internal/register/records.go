@@ -1,6 +1,7 @@
 package register
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/imports"
 	"github.com/milepost-log/milepost/desk/internal/register/recording"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
 
 // maxFileUpload limits the total size of a form that has one file, in bytes.
@@ -72,6 +74,9 @@ func (p recordPages) show(r *ui.Request) error {
 		return p.askForVehicle(r, d)
 	}
 	result, err := p.Records.Show(r.Context(), request, r.FormValue("typed"))
+	if errors.Is(err, recording.ErrNoTarget) {
+		return r.Redirect(vehicles.Path(request.VIN) + "/entries")
+	}
 	if err != nil {
 		return err
 	}

@@ -47,6 +47,7 @@ func (w *Watcher) Observe(ctx context.Context, _ *client.Client, history *readmo
 	}
 	w.noteReads(ctx, history, &o)
 	w.noteRepairs(ctx, history, &o)
+	noteCorrections(history, &o)
 	return func(tx *store.Tx) error { return w.save(tx, o) }
 }
 

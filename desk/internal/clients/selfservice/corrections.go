@@ -18,20 +18,23 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
 )
 
-// Correction returns the form that opens a case about a wrong odometer reading.
+// Correction returns the form with which an owner asks for the correction of any entry. A wrong reading by another
+// member opens a case. Every other request goes to the staff, who correct their own entry or dispute another member's.
 func (s *Service) Correction(ctx context.Context, by authz.Principal, vin string) (Request, error) {
 	history, err := s.history(ctx, by, authz.RequestService, vin)
 	if err != nil || len(history.Results) == 0 {
 		return Request{}, cmp.Or(err, error(vehicles.ErrUnknown))
 	}
-	target := form.Field{Name: "target", Kind: form.Select, Label: i18n.M("correction.target"), Required: true}
-	for _, reading := range slices.Backward(history.Readings()) {
-		target.Options = append(target.Options, form.Option{Value: reading.Hash, Label: describeReading(reading)})
+	target := form.Field{
+		Name: "target", Kind: form.Select, Label: i18n.M("portal.correction.target"), Required: true,
+		Options: correctable(history),
 	}
 	request, err := s.request(by, history, recordForm{
 		Action: "portal.correction_requested",
@@ -40,25 +43,51 @@ func (s *Service) Correction(ctx context.Context, by authz.Principal, vin string
 			Submit: i18n.M("portal.send"), Footnote: i18n.M("portal.correction.effect"),
 			Fields: []form.Field{
 				target,
-				{Name: "km", Kind: form.Mileage, Label: i18n.M("correction.mileage"), Required: true},
-				{Name: intake.FilePrefix + "proof", Kind: form.File, Label: i18n.M("portal.correction.proof"), Required: true},
+				{Name: "km", Kind: form.Mileage, Label: i18n.M("portal.correction.mileage")},
 				{Name: "message", Kind: form.TextArea, Label: i18n.M("portal.correction.message")},
+				{Name: intake.FilePrefix + "proof", Kind: form.File, Label: i18n.M("portal.correction.proof")},
 			},
 		},
 		build: func(values url.Values) (submit.Entry, form.Errors) { return buildCorrection(values, by, history) },
 	})
 	openCase := request.Send
 	request.Send = func(ctx context.Context, posted form.Submission) (Result, error) {
-		reading, _, errs := readCorrection(posted.Values, history)
+		leaf, hasMileage := posted.Values.Get("target"), strings.TrimSpace(posted.Values.Get("km")) != ""
+		if !slices.ContainsFunc(target.Options, func(o form.Option) bool { return o.Value == leaf }) {
+			return Result{}, form.Errors{"target": i18n.M("case.invalid_choice")}
+		}
+		entry := history.Meaning.Effective.Entry(leaf)
+		if !hasMileage || entry.Original.Type != rectype.OdometerReading || !entry.Original.Body.Has("value") {
+			return s.referEntry(ctx, by, history.VIN, entry, posted)
+		}
+		reading, value, errs := readCorrection(posted.Values, history)
 		switch {
 		case len(errs) > 0:
 			return Result{}, errs
 		case reading.Author == s.Log.Name():
-			return s.referToStaff(ctx, by, history, posted)
+			return s.referToStaff(ctx, by, history.VIN, posted, i18n.M("portal.correction.text",
+				"reading", describeReading(reading), "mileage", i18n.Distance(value, reading.Effective.Unit),
+				"explanation", posted.Values.Get("message")))
+		case len(posted.Files) == 0 && len(posted.Errors) == 0:
+			return Result{}, form.Errors{intake.FilePrefix + "proof": i18n.M("correction.proof.required")}
 		}
 		return openCase(ctx, posted)
 	}
 	return request, err
+}
+
+// correctable lists the entries in force that can be corrected, latest first.
+func correctable(history *readmodel.History) (options []form.Option) {
+	results := slices.DeleteFunc(slices.Clone(history.InForce), func(r verify.Result) bool {
+		return r.Record == nil || r.Subject != history.Subject() || effective.ObstacleOf(r.Record.Type) != ""
+	})
+	slices.SortFunc(results, func(a, b verify.Result) int {
+		return cmp.Or(b.Record.EventTime.Compare(a.Record.EventTime), cmp.Compare(b.Index, a.Index))
+	})
+	for _, r := range results {
+		options = append(options, form.Option{Value: verify.Hex(r.Hash), Label: vehicles.Version(r.Record)})
+	}
+	return options
 }
 
 func describeReading(reading judge.Reading) i18n.Message {
@@ -82,22 +111,33 @@ func readCorrection(values url.Values, history *readmodel.History) (judge.Readin
 	return judge.Reading{}, 0, form.Errors{"target": i18n.M("case.invalid_choice")}
 }
 
-// referToStaff opens a support ticket when an owner challenges a reading that the desk's own member entered. The
-// desk must not sign a correction request in this case. A member's correction of its own recent reading takes effect
-// without a decision, so owners could set any mileage that they liked.
-func (s *Service) referToStaff(
-	ctx context.Context, by authz.Principal, history *readmodel.History, posted form.Submission,
+// referEntry passes a request about an entry to the staff. The request must state what is wrong.
+func (s *Service) referEntry(
+	ctx context.Context, by authz.Principal, vin string, entry *effective.Entry, posted form.Submission,
 ) (Result, error) {
-	reading, value, errs := readCorrection(posted.Values, history)
-	if err := cmp.Or(errs.Err(), posted.Errors.Err()); err != nil {
+	explanation := strings.TrimSpace(posted.Values.Get("message"))
+	text := i18n.M("portal.correction.entry", "entry", vehicles.Version(entry.Latest()), "explanation", explanation)
+	if typed := strings.TrimSpace(posted.Values.Get("km")); typed != "" {
+		text = i18n.M("portal.correction.entry.mileage",
+			"entry", vehicles.Version(entry.Latest()), "mileage", typed, "explanation", explanation)
+	} else if explanation == "" {
+		return Result{}, form.Errors{"message": i18n.M("form.required")}
+	}
+	return s.referToStaff(ctx, by, vin, posted, text)
+}
+
+// referToStaff opens a support ticket. The desk must not sign the correction of its own member's entry for an owner:
+// such a correction can take effect without a decision, so owners could set any mileage that they liked.
+func (s *Service) referToStaff(
+	ctx context.Context, by authz.Principal, vin string, posted form.Submission, text i18n.Message,
+) (Result, error) {
+	if err := posted.Errors.Err(); err != nil {
 		return Result{}, err
 	}
 	printer := i18n.NewPrinter(i18n.Language(posted.Values.Get("language")), nil)
 	ticket, err := s.Help.Post(ctx, by, helpdesk.Post{
 		FormID: posted.Values.Get("id"), Priority: helpdesk.High, Files: posted.Files,
-		Subject: printer.T("portal.correction.subject", "vin", history.VIN),
-		Body: printer.T("portal.correction.text", "reading", describeReading(reading),
-			"mileage", i18n.Distance(value, reading.Effective.Unit), "explanation", posted.Values.Get("message")),
+		Subject: printer.T("portal.correction.subject", "vin", vin), Body: printer.Text(text),
 	})
 	if invalid, ok := errors.AsType[form.Errors](err); ok {
 		// Convert the errors, because they refer to fields of the ticket form and not of this form.

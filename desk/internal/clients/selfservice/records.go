@@ -3,8 +3,10 @@ package selfservice
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
@@ -93,7 +95,8 @@ func (s *Service) Receipt(ctx context.Context, by authz.Principal, vin string) (
 	if history.Last != nil {
 		unit = history.OdometerUnit()
 	}
-	return s.request(by, history, recordForm{
+	var confirm []form.Field
+	request, err := s.request(by, history, recordForm{
 		Action: "portal.receipt_added",
 		Spec: form.Spec{
 			Name: "receipt", Title: i18n.M("portal.receipt"),
@@ -105,8 +108,36 @@ func (s *Service) Receipt(ctx context.Context, by authz.Principal, vin string) (
 				{Name: intake.FilePrefix + "receipt", Kind: form.File, Label: i18n.M("portal.receipt.file"), Required: true},
 			},
 		},
-		build: func(values url.Values) (submit.Entry, form.Errors) { return buildReceipt(values, by, today, unit) },
+		build: func(values url.Values) (submit.Entry, form.Errors) {
+			entry, errs := buildReceipt(values, by, today, unit)
+			if len(errs) == 0 {
+				confirm = confirmMileage(history, entry.Body, s.DB.Now())
+			}
+			if len(confirm) > 0 && values.Get(confirm[0].Name) != confirm[0].Options[0].Value {
+				errs["km"] = i18n.M("portal.receipt.conflict")
+			}
+			return entry, errs
+		},
 	})
+	request.Questions = func() []form.Field { return confirm }
+	return request, err
+}
+
+// confirmMileage returns a checkbox if a receipt's mileage conflicts with the history. Its value is valid only for this
+// mileage and date.
+func confirmMileage(history *readmodel.History, receipt jcs.Value, now time.Time) []form.Field {
+	mileage, issued := receipt.Get("reading"), receipt.Get("issued").Str
+	day, err := time.Parse(time.DateOnly, issued)
+	if err != nil || !mileage.Has("value") || !history.ConflictsWith(mileage, day, now) {
+		return nil
+	}
+	value, unit := mileage.Get("value").Int, mileage.Get("unit").Str
+	return []form.Field{{
+		Name: "confirmed", Kind: form.Checkboxes, Label: i18n.M("portal.receipt.confirm"),
+		Options: []form.Option{{
+			Value: fmt.Sprint(value, unit, issued), Label: i18n.M("portal.receipt.confirmed", "mileage", i18n.Distance(value, unit)),
+		}},
+	}}
 }
 
 func buildReceipt(values url.Values, by authz.Principal, today, defaultUnit string) (submit.Entry, form.Errors) {

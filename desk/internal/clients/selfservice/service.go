@@ -66,6 +66,9 @@ type Request struct {
 	// Send processes the posted form. Invalid input is reported as form.Errors, and nothing is stored.
 	// The field "language" selects the language of any text that is generated.
 	Send func(context.Context, form.Submission) (Result, error)
+
+	// Questions returns the fields to add to the form after Send has rejected it. It may be nil.
+	Questions func() []form.Field
 }
 
 // Result is the outcome of an accepted Request.

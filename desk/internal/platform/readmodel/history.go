@@ -30,7 +30,8 @@ type History struct {
 	Partial bool          // true if the history has only the records that the member's own cases refer to
 
 	Response *client.HistoryAnswer
-	Results  []verify.Result
+	Results  []verify.Result // as logged
+	InForce  []verify.Result // the current versions, without corrections and removed entries
 	Meaning  *verify.Meaning
 
 	narratives sync.Map // maps i18n.Language to func() Narrative
@@ -55,12 +56,15 @@ func (m *Model) interpret(ctx context.Context, vin string, response *client.Hist
 		if r == nil {
 			continue
 		}
-		if r.Type == rectype.VehicleCreated && result.Subject == h.Subject() {
-			h.Name = modelName(r.Body)
-		}
 		author := m.cfg.Log.Member(ctx, r.Author)
 		results[i].Author = &verify.Member{
 			Name: author.Name, LegalName: author.LegalName, Kinds: author.Kinds, Country: author.Country,
+		}
+	}
+	h.InForce = meaning.InForce(results)
+	for _, result := range h.InForce {
+		if r := result.Record; r != nil && r.Type == rectype.VehicleCreated && result.Subject == h.Subject() {
+			h.Name = modelName(r.Body)
 		}
 	}
 	h.Last = h.latestReading(m.cfg.Log.Name())
@@ -143,7 +147,7 @@ type Ownership struct {
 	Since    time.Time // earliest time at which the current owner certainly owned the vehicle
 }
 
-// Ownership finds the latest change of owner.
+// Ownership finds the latest change of owner. A withdrawn sale still counts, because withdrawal restores no access.
 func (h *History) Ownership() (o Ownership) {
 	for _, result := range h.Results {
 		r := result.Record

@@ -68,9 +68,9 @@ func WearOf(scans []*record.Record) (parts []Wear) {
 	return parts
 }
 
-// RecordsOf returns the records of one type, oldest event first.
+// RecordsOf returns the records in force of one type, oldest event first.
 func (h *History) RecordsOf(recordType string) (records []*record.Record) {
-	for _, result := range h.Results {
+	for _, result := range h.InForce {
 		if r := result.Record; r != nil && r.Type == recordType {
 			records = append(records, r)
 		}

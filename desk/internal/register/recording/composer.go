@@ -42,8 +42,10 @@ type composer struct {
 	day     string // date of the event, if it is before today
 	entries []submit.Entry
 	effects []effect
-	link    string // secret URL of an access link, which is shown once after signing
-	err     error  // a failure that was not caused by the user's input
+	extra   []Item                  // consequences that the review page lists after the input
+	warned  map[string]i18n.Message // warnings by code, in addition to the node's
+	link    string                  // secret URL of an access link, which is shown once after signing
+	err     error                   // a failure that was not caused by the user's input
 }
 
 // effect is a change to the desk's own data. It runs in the transaction that signs a form's records, and receives

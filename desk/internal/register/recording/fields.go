@@ -70,7 +70,7 @@ func codes(values ...string) (options []form.Option) {
 			label = i18n.M("document.kind." + value)
 		case locale.Has("fuel." + value):
 			label = i18n.Shared("fuel." + value)
-		case i18n.Has("component."+value) || locale.Has(label.ID):
+		default:
 			label = vehicles.CodeLabel("component", value)
 		}
 		options = append(options, form.Option{Value: value, Label: label})
@@ -218,7 +218,9 @@ func (f *fields) parse(name string, definition record.Field, typed string) jcs.V
 
 // decimalPlaces gives the number of decimal places for fields that records store as scaled integers. For example,
 // users enter volts and the record stores millivolts.
-var decimalPlaces = map[string]int{"battery_12v_mv": 3, "soh_100": 2, "quantity_100": 2, "odometer_effect_permille": 1}
+var decimalPlaces = map[string]int{
+	"battery_12v_mv": 3, "soh_100": 2, "quantity_100": 2, "hours_100": 2, "odometer_effect_permille": 1,
+}
 
 // parseNumber parses a number, returning the zero Value for malformed input. It also returns a message that
 // describes the permitted range.

@@ -2,12 +2,14 @@ package recording
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/internal/rectype"
 )
 
 // FollowUp reminds staff to enter a record that an earlier record calls for. For example, the start of a lease
@@ -41,6 +43,20 @@ func (c *composer) expect(name, due string) {
 		return tx.Exec(`INSERT INTO follow_ups (opened_by, vehicle, form, since, due) VALUES (?, ?, ?, ?, ?)`,
 			last.ID, c.request.VIN, name, since, due)
 	})
+}
+
+// updateFollowUps follows a correction of the entry with a leaf hash. A withdrawal closes the follow-ups that the entry
+// created and reopens those that it closed. An amendment reopens those that a withdrawal has closed.
+func updateFollowUps(tx *store.Tx, leaf string, withdrawn bool, correction submit.Record) error {
+	const entry = `(SELECT id FROM records WHERE leaf = ?1)`
+	if !withdrawn {
+		return tx.Exec(`UPDATE OR IGNORE follow_ups SET closed_by = NULL WHERE opened_by = `+entry+`
+			AND (SELECT type FROM records WHERE id = closed_by) = ?2`, leaf, rectype.CorrectionWithdrawn)
+	}
+	return errors.Join(
+		tx.Exec(`UPDATE follow_ups SET closed_by = ?2 WHERE opened_by = `+entry+` AND closed_by IS NULL`, leaf, correction.ID),
+		tx.Exec(`UPDATE OR IGNORE follow_ups SET closed_by = NULL WHERE closed_by = `+entry, leaf),
+	)
 }
 
 // FollowUps returns a page of the follow-ups that the user is permitted to complete. By default, the earliest due

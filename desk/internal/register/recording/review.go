@@ -57,7 +57,7 @@ func (c *composer) review(change submit.Change) (*Review, error) {
 	input.Del(reviewField)
 	input.Del("do")
 	codes := slices.Sorted(maps.Keys(warnings))
-	review := &Review{Items: c.items(), token: c.token(input, codes)}
+	review := &Review{Items: append(c.items(), c.extra...), token: c.token(input, codes)}
 	input.Set(reviewField, review.token)
 
 	spec := form.Spec{
@@ -108,6 +108,7 @@ func (c *composer) explain(err error) error {
 // reading is signed.
 func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Message, error) {
 	warnings := map[string]i18n.Message{}
+	maps.Copy(warnings, c.warned)
 	if len(checked) == 0 {
 		warnings["offline"] = i18n.M("record.unchecked")
 	}

@@ -20,12 +20,13 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/register/recalls"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/record"
 )
 
 var (
 	// RecordReadings lets a user open the record forms, and enter readings and outages.
-	RecordReadings = authz.Permit("records.readings", authz.Handlers)
+	RecordReadings = vehicles.RecordReadings
 	// RecordTechnical lets a user enter inspections, scans, parts, software and modifications.
 	RecordTechnical = authz.Permit("records.technical",
 		authz.Administrator, authz.Reception, authz.Workshop, authz.Support)
@@ -76,6 +77,7 @@ type Result struct {
 type Signed struct {
 	Records, Pending int
 	VIN              string // set if all records are about one vehicle
+	Entry            string // leaf hash that leads to the page of the entry that was made or corrected, if there is one
 	Campaign         string // set if the records belong to a recall
 	Link             string // secret URL of a new access link; set only by the request that created it
 }
@@ -156,6 +158,12 @@ func summarise(outcome submit.Outcome) (*Signed, error) {
 		if r.Vehicle != signed.VIN {
 			signed.VIN = ""
 		}
+	}
+	last := outcome.Records[len(outcome.Records)-1]
+	if obstacle := effective.ObstacleOf(last.Type); signed.VIN != "" && signed.Pending == 0 && obstacle == "" {
+		signed.Entry = last.Leaf
+	} else if signed.Pending == 0 && obstacle == effective.IsCorrection {
+		signed.Entry = outcome.Records[0].Leaf
 	}
 	first, err := record.Open(outcome.Records[0].Note)
 	if err != nil {
@@ -289,11 +297,8 @@ func (c *composer) loadVehicle() {
 		c.contact = []string{known.Customer.Name, known.Customer.Phone, known.Plate}
 		c.fail(err)
 	}
-	if c.service.Log.Offline() {
-		return
-	}
-	history, err := c.service.Model.CaseHistory(c.ctx, c.request.VIN)
-	if !logclient.IsForbidden(err) && !logclient.IsUnavailable(err) && !c.fail(err) && len(history.Results) > 0 {
+	history, err := c.service.readableHistory(c.ctx, c.request.VIN)
+	if !c.fail(err) {
 		c.history = history
 	}
 }

@@ -131,7 +131,7 @@ func (c *Collector) RequestDueReads(ctx context.Context) error {
 // rulesVersion identifies the rules by which facts and reminders are derived. Change it whenever the same history
 // gives a different result.
 const (
-	rulesVersion = "2"
+	rulesVersion = "3"
 	rulesSetting = "vehiclefacts.rules"
 )
 

@@ -32,10 +32,10 @@ type priceSlot struct {
 // extract returns a history's facts without prices. It also returns the work lines whose prices the caller should
 // fill in.
 func extract(h *readmodel.History) (*Facts, []priceSlot) {
-	ownership, entries := h.Ownership(), client.EntriesOf(h.Results, h.Subject())
+	ownership, entries := h.Ownership(), client.EntriesOf(h.InForce, h.Subject())
 	f := &Facts{
 		VIN: h.VIN, OwnedSince: ownership.Since, SaleLogged: ownership.LoggedAt, Recalls: h.Recalls,
-		Stays: fleet.Stays(entries, client.EntriesOf(h.Results, "workshop/"+h.VIN), h.Meaning.Judgement.Readings),
+		Stays: fleet.Stays(entries, client.EntriesOf(h.InForce, "workshop/"+h.VIN), h.Meaning.Judgement.Readings),
 	}
 	if h.Verdict != nil {
 		f.addVerdict(h.Verdict)

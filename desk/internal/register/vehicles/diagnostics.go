@@ -15,7 +15,7 @@ import (
 // ones.
 func diagnostics(history *readmodel.History) (tiles []Tile) {
 	var scans []*record.Record
-	for _, result := range slices.Backward(history.Results) {
+	for _, result := range slices.Backward(history.InForce) {
 		if r := result.Record; r != nil && r.Type == rectype.DiagnosticScan {
 			scans = append(scans, r)
 		}

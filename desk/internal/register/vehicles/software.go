@@ -20,7 +20,7 @@ func Software(history *readmodel.History) (facts []form.Fact) {
 		return nil
 	}
 	installed := map[string]*record.Record{}
-	for _, result := range history.Results {
+	for _, result := range history.InForce {
 		if r := result.Record; r != nil && r.Type == rectype.SoftwareUpdated {
 			if latest := installed[controlUnit(r)]; latest == nil || !r.EventTime.Before(latest.EventTime) {
 				installed[controlUnit(r)] = r

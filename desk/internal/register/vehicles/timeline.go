@@ -61,6 +61,7 @@ func (t Timeline) Recent() []Event {
 // Event is a visit, a reading or another entry in a vehicle's history.
 type Event struct {
 	buyer.Event
+	URL        string // the page on which staff can correct the event; empty for other users
 	Work       string // the jobs of a visit, in the user's language
 	Inspected  bool   // the event includes an inspection
 	Failed     bool   // the vehicle failed that inspection
@@ -91,7 +92,7 @@ func (s *Service) timeline(
 ) (Timeline, error) {
 	events := eventsOf(history, lang)
 	if by.Can(authz.ViewPrices) || by.Can(authz.ViewInvoices) {
-		if err := s.cfg.DB.View(ctx, func(tx *store.Tx) error { return addCosts(tx, events) }); err != nil {
+		if err := s.cfg.DB.View(ctx, func(tx *store.Tx) error { return addCosts(tx, history, events) }); err != nil {
 			return Timeline{}, err
 		}
 	}
@@ -116,6 +117,9 @@ func (s *Service) timeline(
 	printer := i18n.NewPrinter(lang, nil)
 	for _, event := range events {
 		event.summarise(printer)
+		if by.Can(RecordReadings) && event.Records[0].Record != nil {
+			event.URL = EntryPath(history.VIN, event.cursor())
+		}
 		timeline.Items = append(timeline.Items, event)
 	}
 	return timeline, nil
@@ -182,19 +186,23 @@ func (e Event) disclosed() (records []*record.Record) {
 	return records
 }
 
-// addCosts adds the total of each visit that was entered at this desk.
-func addCosts(tx *store.Tx, events []Event) error {
+// addCosts adds the total of each visit that was entered at this desk. Only the jobs that are in force count.
+func addCosts(tx *store.Tx, history *readmodel.History, events []Event) error {
 	for i := range events {
 		var amounts []attachments.Amount
 		for _, r := range events[i].disclosed() {
-			if !r.Body.Has("lines") {
+			if r = history.Meaning.Effective.Version(verify.Hex(r.Hash), r); r == nil || !r.Body.Has("lines") {
 				continue
 			}
 			more, err := attachments.Amounts(tx, verify.Hex(r.Hash))
 			if err != nil {
 				return err
 			}
-			amounts = append(amounts, more...)
+			for _, amount := range more {
+				if slices.ContainsFunc(recbody.LinesOf(r.Body), func(l recbody.Line) bool { return l.Cost == amount.Commitment }) {
+					amounts = append(amounts, amount)
+				}
+			}
 		}
 		events[i].Cost, events[i].CostErased = total(amounts)
 	}

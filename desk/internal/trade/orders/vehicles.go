@@ -39,7 +39,7 @@ func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (m
 	if err != nil {
 		return model
 	}
-	for _, result := range history.Results {
+	for _, result := range history.InForce {
 		if r := result.Record; r != nil && r.Type == rectype.VehicleCreated && result.Subject == history.Subject() {
 			model = parts.Model{Make: r.Body.Get("make").Str, Name: r.Body.Get("model").Str, Year: r.Body.Get("model_year").Int}
 		}
