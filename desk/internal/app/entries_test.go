@@ -75,7 +75,7 @@ func TestMembersWithoutReadAccessCorrectTheirEntries(t *testing.T) {
 	// The finance house types one zero too many, and dates the lease a week early.
 	enterRecord(c.lessor, "lease-start", vin, "km", "450000", "day", c.day(-9))
 	lease := entryOf(t, c.log, vin, rectype.VehicleSold)
-	reading := c.lessor.Get("/cars/" + vin + "/entries/" + lease).URLs(`/record/amend\?target=`)[1]
+	reading := c.lessor.Get("/cars/" + vin + "/entries/" + lease).URLs(`/record/amend\?target=.+`)[1]
 	_, reading, _ = strings.Cut(reading, "target=")
 	confirmRecord(c.lessor, fillCorrection(c.lessor, "amend", vin, reading, "km", "45000").Shows("450,000 km", "45,000 km"))
 	confirmRecord(c.lessor, fillCorrection(c.lessor, "amend", vin, lease, "day", c.day(-2)).Shows(msg("entry.also_moved")))
@@ -118,7 +118,7 @@ func TestCostsFollowTheCorrectionOfAVisit(t *testing.T) {
 	clerk.CheckIn(vin, "84210", "work0", "Oil change", "price0", "100", "work1", "Invented brakes", "price1", "400")
 	d.Drain()
 	visit, history := entryOf(t, d.Cluster, vin, rectype.ServiceVisit), "/cars/"+vin+"/history"
-	entry := clerk.WaitFor(history, "500.00").URL(`/entries/`)
+	entry := clerk.WaitFor(history, "500.00").URL(`.+/entries/.+`)
 	mechanic.Get(entry).Shows(msg("entry.obstacle.role"))
 	mechanic.Try("/cars/" + vin + "/record/amend?target=" + visit).WantStatus(http.StatusForbidden)
 

@@ -93,7 +93,7 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 
 	turin := s.garage.Log.Member(t.Context(), desktest.Turin).LegalName
 	overview := s.manager.Get("/fleet").Lacks("777").
-		Shows(msg("fleet.headline", "count", "2"), msg("fleet.cover.ends"), msg("fleet.estimated"))
+		Shows(msg("fleet.headline", "count", "2"), msg("fleet.cover.ends"), msg("fleet.distance_expected"))
 	overview.Labelled(msg("fleet.table.stays")).ShowsExactly("1")
 	overview.Section(msg("fleet.attention")).Row("=<i>Van 2", turin)
 	s.manager.Get(overview.Link(msg("fleet.table.stays")).Attr("href")).Row("=<i>Van 2", turin, msg("locale:code.gearbox"))

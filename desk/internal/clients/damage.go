@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
@@ -40,15 +41,24 @@ func (p fleetPages) listDamage(r *ui.Request) error {
 		}
 		list.Rows = append(list.Rows, []ui.Cell{vehicle, dayCell(report.Day).Cell, state})
 	}
-	return r.Render(http.StatusOK, damagePage(r, "damage-list", i18n.M("damage.list")), list)
+	view := struct {
+		ui.Table
+		Own store.Page[vehicles.Summary] // the vehicles for which a client can report damage
+	}{Table: list}
+	if !r.Principal.Role.IsStaff() && r.HostIs("DLR") {
+		if view.Own, err = p.Vehicles.Search(r.Context(), r.Principal, "", ""); err != nil {
+			return err
+		}
+	}
+	return r.Render(http.StatusOK, damagePage(r, "damage-list", i18n.M("damage.list")), view)
 }
 
 func (p fleetPages) renderDamageForm(r *ui.Request, errs form.Errors) error {
-	view := struct {
-		VIN  string
-		Form form.View
-	}{r.PathValue("vin"), r.Present(damage.ReportForm(p.Now().In(r.Printer.Zone)), errs)}
-	return r.Render(ui.FormStatus(errs), damagePage(r, "damage-new", view.Form.Title), view)
+	vin, err := pathVIN(r)
+	if err != nil {
+		return err
+	}
+	return p.renderVehicleForm(r, "damage", vin, r.Present(damage.ReportForm(p.Now().In(r.Printer.Zone)), errs))
 }
 
 func (p fleetPages) reportDamage(r *ui.Request) error {

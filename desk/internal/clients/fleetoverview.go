@@ -115,7 +115,7 @@ func (l layout) attention() ui.Table {
 	stays := slices.Clone(l.InWorkshop)
 	slices.SortStableFunc(stays, func(a, b fleets.Stay) int { return awaitsClient(b) - awaitsClient(a) })
 	for _, stay := range stays[:min(len(stays), attentionRows)] {
-		add(stay.Vehicle, stayState(stay.State), l.memberName(stay.Workshop), stay.Expected)
+		add(stay.Vehicle, stayState(stay.State), i18n.M("fleet.at_workshop", "workshop", l.memberName(stay.Workshop)), stay.Expected)
 	}
 	addAlerts(l.Due, i18n.M("fleet.table.due"))
 	for _, v := range l.Doubtful[:min(len(l.Doubtful), attentionRows)] {

@@ -93,9 +93,9 @@ func alertTable(name string, alerts []fleets.Alert) table {
 func alertNote(alert vehiclefacts.Alert) ui.Cell {
 	switch {
 	case alert.Overdue:
-		return ui.Cell{Text: i18n.M("fleet.overdue"), Tone: "bad"}
+		return ui.Cell{Text: alert.Status(), Tone: "bad"}
 	case alert.Estimated:
-		return ui.Cell{Text: i18n.M("fleet.estimated")}
+		return ui.Cell{Text: alert.Timing}
 	}
 	return ui.Cell{}
 }

@@ -2,24 +2,29 @@ package clients
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/outlook"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/verify/answers"
 )
 
 type outlookView struct {
 	*outlook.Outlook
-	Distance, NextService   []i18n.Message // the estimate, followed by its basis
-	RepairTable, ValueTable ui.Table
-	Engine                  form.View
+	Distance, NextService []i18n.Message // the estimate, followed by its basis
+	Vehicle               vehicles.Summary
+	RepairTable           ui.Table
+	ValueChart            ui.Chart
+	ValueNow              *outlook.Value // nil if the value is unknown
+	Engine                form.View
 }
 
 var engineSpec = form.Spec{Name: "engine", Fields: []form.Field{
@@ -51,11 +56,17 @@ func (p fleetPages) showOutlook(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render(ui.FormStatus(errs), r.Page("forecast", vehicleSection(r), i18n.M("forecast.title")), outlookView{
+	view := outlookView{
 		Outlook: o, Distance: describeDistance(o), NextService: describeService(o),
-		RepairTable: repairTable(o.Repairs), ValueTable: valueTable(o.Values),
-		Engine: form.View{Spec: engineSpec, Values: r.URL.Query(), Errors: errs},
-	})
+		RepairTable: repairTable(o.Repairs), Engine: form.View{Spec: engineSpec, Values: r.URL.Query(), Errors: errs},
+	}
+	if view.Vehicle, err = p.Vehicles.Identify(r.Context(), r.Principal, vin); err != nil {
+		return err
+	}
+	if values := slices.SortedFunc(slices.Values(o.Values), func(a, b outlook.Value) int { return a.At.Compare(b.At) }); len(values) > 0 {
+		view.ValueNow, view.ValueChart = &values[len(values)-1], valueChart(values)
+	}
+	return r.Render(ui.FormStatus(errs), r.Page("forecast", vehicleSection(r), i18n.M("forecast.title")), view)
 }
 
 func describeDistance(o *outlook.Outlook) []i18n.Message {
@@ -109,18 +120,16 @@ func repairTable(chances []outlook.RepairChance) ui.Table {
 	return t
 }
 
-func valueTable(values []outlook.Value) ui.Table {
-	t := ui.Table{Columns: headings("date", "value", "basis")}
-	for _, v := range values {
-		t.Rows = append(t.Rows, []ui.Cell{
-			dayCell(v.At.Format(time.DateOnly)).Cell,
-			{
-				Text: i18n.Value(v.Price.Likely), Numeric: true,
-				Detail: i18n.M("forecast.between", "low", v.Price.Low, "high", v.Price.High),
-			},
-			{Text: i18n.M("forecast.value.basis", "count", v.Listings, "month", v.File.Month),
-				Detail: i18n.Raw(v.File.Source)},
-		})
+func valueChart(values []outlook.Value) ui.Chart {
+	chart := ui.Chart{
+		Title: i18n.M("forecast.value"), Axis: i18n.M("fleet.column.date"),
+		Series: []i18n.Message{i18n.M("fleet.column.value"), i18n.M("forecast.value.low"), i18n.M("forecast.value.high")},
 	}
-	return t
+	point := func(price scalar.Amount) ui.ChartValue {
+		return ui.ChartValue{Value: float64(price.Hundredths) / 100, Text: i18n.Value(price)}
+	}
+	for _, v := range values {
+		chart.Points = append(chart.Points, ui.MonthPoint(v.At, point(v.Price.Likely), point(v.Price.Low), point(v.Price.High)))
+	}
+	return chart
 }

@@ -2,12 +2,14 @@ package clients
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
@@ -33,6 +35,7 @@ type homeView struct {
 	Vehicles      []vehicles.Summary
 	MoreVehicles  bool
 	Notifications ui.List[notification]
+	Car           *ownedVehicleView // set for a private owner of one vehicle, whose home page is about that vehicle
 
 	// The remaining fields are empty for a private owner.
 	Tiles     []tile
@@ -59,6 +62,11 @@ func (p homePages) home(r *ui.Request) (err error) {
 	if view.Notifications, err = p.notifications(r); err != nil {
 		return err
 	}
+	if r.Principal.Role == authz.Owner && len(owned.Items) == 1 {
+		if err := p.addCar(r, owned.Items[0].VIN, &view); err != nil {
+			return err
+		}
+	}
 	if view.Dashboard, err = p.Dashboard(r); err != nil {
 		return err
 	}
@@ -66,6 +74,30 @@ func (p homePages) home(r *ui.Request) (err error) {
 		return err
 	}
 	return r.Render(http.StatusOK, r.Page("portal-home", "home", i18n.M("menu.home")), view)
+}
+
+// addCar makes the home page about one vehicle, unless its history cannot be shown at present.
+func (p homePages) addCar(r *ui.Request, vin string, view *homeView) error {
+	if p.Log.Offline() {
+		return nil
+	}
+	card, err := p.Vehicles.Card(r.Context(), r.Principal, vin, r.Printer.Language, vehicles.Filter{})
+	switch {
+	case errors.Is(err, vehicles.ErrUnknown), errors.Is(err, vehicles.ErrSold), logclient.IsUnavailable(err):
+		return nil
+	case err != nil:
+		return err
+	}
+	view.Car = &ownedVehicleView{
+		Card: card, Path: vehicles.Path(vin), CanRequest: r.Principal.Can(authz.RequestService) && r.HostIs("DLR"),
+	}
+	for i := range view.Repairs.Items {
+		view.Repairs.Items[i].Vehicle = ""
+	}
+	for i := range view.Notifications.Items {
+		view.Notifications.Items[i].Plate, view.Notifications.Items[i].Vehicle = "", ""
+	}
+	return nil
 }
 
 type notification struct {

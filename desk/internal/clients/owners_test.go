@@ -122,7 +122,10 @@ func TestOwnerRequests(t *testing.T) {
 
 	// A correction of the dealer's own reading would take effect unreviewed if the portal signed it.
 	proof := map[string][]byte{"file:proof": desktest.PDF("invoice")}
-	owner.PostFiles(car+"/correction", owner.Get(car+"/correction").Form("target", "km", "80000"), proof)
+	history, err := g.Model.History(t.Context(), vin)
+	desktest.Must(t, err)
+	own := history.Readings()[len(history.Readings())-1].Hash
+	owner.PostFiles(car+"/correction", owner.Get(car+"/correction").Form("target", "target", own, "km", "80000"), proof)
 	ticket, err := g.Help.Thread(t.Context(), g.ada.Principal, 1, "")
 	desktest.Must(t, err)
 	message := ticket.Messages.Items[0]

@@ -27,7 +27,7 @@ func (a *Area) CustomersToContact(r *ui.Request) (ui.Todos, error) {
 		}
 		if len(c.Reasons) > 0 {
 			if todo.Detail = c.Reasons[0].Text; c.Reasons[0].Overdue {
-				todo.Tone = "warn"
+				todo.Tone, todo.Detail = "warn", i18n.Join(c.Reasons[0].Status(), c.Reasons[0].Text)
 			}
 		}
 		return todo
@@ -43,7 +43,7 @@ func (a *Area) damageTodos(r *ui.Request) (ui.Todos, error) {
 	return ui.FirstTodos(page, ui.Link{Label: i18n.M("damage.list"), URL: "/damage"}, func(report damage.Report) ui.Todo {
 		return ui.Todo{
 			Tone: "warn", Text: i18n.M("damage.today", "client", report.ClientName), URL: report.Path(),
-			Plate: report.Plate, Detail: i18n.Join(i18n.Raw(cmp.Or(report.VehicleName, report.VIN)), i18n.Value(i18n.Date(report.CreatedAt))),
+			Plate: report.Plate, Detail: i18n.Join(i18n.Raw(cmp.Or(report.VehicleName, report.VIN)), i18n.Value(i18n.Day(report.Day))),
 		}
 	}), err
 }

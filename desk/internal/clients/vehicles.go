@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/fleets"
 	"github.com/milepost-log/milepost/desk/internal/clients/selfservice"
@@ -47,20 +46,6 @@ func vehicleSection(r *ui.Request) string {
 		return "cars"
 	}
 	return "home"
-}
-
-func (p vehiclePages) list(r *ui.Request) error {
-	query := strings.TrimSpace(r.FormValue("q"))
-	owned, err := p.Vehicles.Search(r.Context(), r.Principal, query, r.FormValue("after"))
-	if err != nil {
-		return err
-	}
-	view := struct {
-		Query    string
-		Vehicles ui.List[vehicles.Summary]
-		HasFleet bool
-	}{query, ui.NewList(r, "after", owned), r.Principal.Can(fleets.ViewFleet)}
-	return r.Render(http.StatusOK, r.Page("portal-vehicles", vehicleSection(r), i18n.M("portal.vehicles")), view)
 }
 
 type ownedVehicleView struct {
@@ -163,6 +148,19 @@ func (p vehiclePages) serveRequest(open requestOpener) ui.Handler {
 				return r.Redirect(result.Path)
 			}
 		}
-		return renderSingleForm(r, view, i18n.M("vehicle.vin", "vin", vin))
+		return p.renderVehicleForm(r, vehicleSection(r), vin, view)
 	})
+}
+
+// renderVehicleForm shows a client's form about one vehicle.
+func (a *Area) renderVehicleForm(r *ui.Request, section, vin string, view form.View) error {
+	vehicle, err := a.Vehicles.Identify(r.Context(), r.Principal, vin)
+	if err != nil {
+		return err
+	}
+	page := ui.Page{Template: "portal-request", Title: view.Title, Section: section, URL: r.URL.RequestURI()}
+	return r.Render(ui.FormStatus(view.Errors), page, struct {
+		Vehicle vehicles.Summary
+		Form    form.View
+	}{vehicle, view})
 }

@@ -29,10 +29,11 @@ func (p entryPages) routes() []ui.Route {
 
 // entriesView is the data of entries.html and entry.html.
 type entriesView struct {
-	VIN, Path, Name string
-	Readable        bool // the member may read the history, and not only its own entries
-	Entries         []entryView
-	Pager           ui.Pager
+	Vehicle  vehicles.Summary
+	Path     string
+	Readable bool // the member may read the history, and not only its own entries
+	Entries  []entryView
+	Pager    ui.Pager
 }
 
 // entryView is one entry.
@@ -47,16 +48,17 @@ type entryView struct {
 	NoCorrectionCause i18n.Message
 }
 
-func newEntriesView(entries recording.Entries) entriesView {
-	view := entriesView{VIN: entries.VIN, Path: vehicles.Path(entries.VIN)}
-	if history := entries.History; history != nil {
-		view.Name, view.Readable = history.Name, !history.Partial
+func (p entryPages) load(r *ui.Request, vin string) (entries recording.Entries, view entriesView, err error) {
+	if entries, err = p.Records.Entries(r.Context(), r.Principal, vin); err != nil {
+		return entries, view, err
 	}
-	return view
+	view = entriesView{Path: vehicles.Path(vin), Readable: entries.History != nil && !entries.History.Partial}
+	view.Vehicle, err = p.Vehicles.Identify(r.Context(), r.Principal, vin)
+	return entries, view, err
 }
 
 func (p entryPages) list(r *ui.Request, vin string) error {
-	entries, err := p.Records.Entries(r.Context(), r.Principal, vin)
+	entries, view, err := p.load(r, vin)
 	if err != nil {
 		return err
 	}
@@ -64,7 +66,7 @@ func (p entryPages) list(r *ui.Request, vin string) error {
 		return effective.ObstacleOf(e.Original.Type) != "" || e.Original.Type == rectype.ServiceProgress
 	})
 	listed = listed[slices.IndexFunc(listed, func(e recording.Entry) bool { return e.Hash == r.FormValue("after") })+1:]
-	view, next := newEntriesView(entries), ""
+	next := ""
 	if len(listed) > store.PageSize {
 		listed, next = listed[:store.PageSize], listed[store.PageSize-1].Hash
 	}
@@ -77,7 +79,7 @@ func (p entryPages) list(r *ui.Request, vin string) error {
 
 // show shows an entry together with the other records of the same event, such as a visit with its mileage.
 func (p entryPages) show(r *ui.Request, vin string) error {
-	entries, err := p.Records.Entries(r.Context(), r.Principal, vin)
+	entries, view, err := p.load(r, vin)
 	if err != nil {
 		return err
 	}
@@ -94,7 +96,6 @@ func (p entryPages) show(r *ui.Request, vin string) error {
 			}
 		}
 	}
-	view := newEntriesView(entries)
 	for _, entry := range shown {
 		view.Entries = append(view.Entries, describeEntry(r, entries, entry))
 	}

@@ -1,6 +1,7 @@
 package register
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strings"
@@ -80,7 +81,7 @@ func (p recordPages) show(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	return renderRecord(r, http.StatusOK, result)
+	return p.render(r, http.StatusOK, result)
 }
 
 func (p recordPages) askForVehicle(r *ui.Request, d recording.Definition) error {
@@ -119,9 +120,9 @@ func (p recordPages) send(r *ui.Request) error {
 	case err != nil:
 		return err
 	case result.Edit != nil:
-		return renderRecord(r, ui.FormStatus(result.Edit.Errors), result)
+		return p.render(r, ui.FormStatus(result.Edit.Errors), result)
 	case result.Review != nil, result.Signed != nil && result.Signed.Link != "":
-		return renderRecord(r, http.StatusOK, result)
+		return p.render(r, http.StatusOK, result)
 	case result.Signed != nil:
 		return r.Redirect(result.URL)
 	default:
@@ -143,10 +144,16 @@ func (p recordPages) rescueDraft(r *ui.Request) (resumeURL string) {
 	return draft.Link(draft.ID)
 }
 
-func renderRecord(r *ui.Request, status int, result recording.Result) error {
+func (p recordPages) render(r *ui.Request, status int, result recording.Result) error {
+	subject, err := p.Vehicles.Identify(r.Context(), r.Principal, result.VIN)
+	if err != nil {
+		return err
+	}
+	subject.Name = cmp.Or(result.VehicleName, subject.Name)
 	page := ui.Page{Template: "record", Title: result.Title(), Section: "record", URL: result.URL}
 	return r.Render(status, page, struct {
 		recording.Result
+		Subject       vehicles.Summary
 		ReadsVehicles bool // true if this kind of member can usually read the histories that it writes to
-	}{result, result.VehicleName != "" || r.HostIs("DLR", "PTI", "MFR", "ARB", "AUD")})
+	}{result, subject, result.VehicleName != "" || r.HostIs("DLR", "PTI", "MFR", "ARB", "AUD")})
 }

@@ -93,6 +93,25 @@ func (s *Service) Due(ctx context.Context, by authz.Principal, zone *time.Locati
 	})
 }
 
+// Vehicles returns a company's vehicles by name, without totals.
+func (s *Service) Vehicles(ctx context.Context, by authz.Principal) ([]*Vehicle, error) {
+	if err := by.Require(ViewFleet); err != nil {
+		return nil, err
+	}
+	return store.Read(ctx, s.DB, func(tx *store.Tx) ([]*Vehicle, error) { return s.load(tx, by) })
+}
+
+// ByLabel orders vehicles by name. A number at the end counts by its value, so that Van 2 precedes Van 10.
+func ByLabel(a, b *Vehicle) int {
+	stem := func(label string) string {
+		return strings.TrimRightFunc(label, func(r rune) bool { return '0' <= r && r <= '9' })
+	}
+	if order := strings.Compare(stem(a.Label), stem(b.Label)); order != 0 {
+		return order
+	}
+	return cmp.Or(cmp.Compare(len(a.Label), len(b.Label)), strings.Compare(a.Label, b.Label), strings.Compare(a.VIN, b.VIN))
+}
+
 func (s *Service) load(tx *store.Tx, by authz.Principal) ([]*Vehicle, error) {
 	fleet, err := store.All(tx, func(row store.Row) (_ *Vehicle, err error) {
 		var v Vehicle
@@ -113,8 +132,6 @@ func (s *Service) load(tx *store.Tx, by authz.Principal) ([]*Vehicle, error) {
 		LEFT JOIN registrations r ON r.vehicle = v.id AND (c.observed > 0 OR r.customer = c.customer)
 		WHERE c.customer = ?`, by.Client)
 	fleet = slices.DeleteFunc(fleet, func(v *Vehicle) bool { return v.SoldSince(by.Vehicles[v.VIN]) })
-	slices.SortFunc(fleet, func(a, b *Vehicle) int {
-		return cmp.Or(strings.Compare(a.Label, b.Label), strings.Compare(a.VIN, b.VIN))
-	})
+	slices.SortFunc(fleet, ByLabel)
 	return fleet, err
 }

@@ -34,7 +34,7 @@ func (s *Service) Correction(ctx context.Context, by authz.Principal, vin string
 	}
 	target := form.Field{
 		Name: "target", Kind: form.Select, Label: i18n.M("portal.correction.target"), Required: true,
-		Options: correctable(history),
+		Options: append([]form.Option{{Label: i18n.M("case.choose")}}, correctable(history)...),
 	}
 	request, err := s.request(by, history, recordForm{
 		Action: "portal.correction_requested",
@@ -53,7 +53,7 @@ func (s *Service) Correction(ctx context.Context, by authz.Principal, vin string
 	openCase := request.Send
 	request.Send = func(ctx context.Context, posted form.Submission) (Result, error) {
 		leaf, hasMileage := posted.Values.Get("target"), strings.TrimSpace(posted.Values.Get("km")) != ""
-		if !slices.ContainsFunc(target.Options, func(o form.Option) bool { return o.Value == leaf }) {
+		if leaf == "" || !slices.ContainsFunc(target.Options, func(o form.Option) bool { return o.Value == leaf }) {
 			return Result{}, form.Errors{"target": i18n.M("case.invalid_choice")}
 		}
 		entry := history.Meaning.Effective.Entry(leaf)

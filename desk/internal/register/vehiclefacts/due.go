@@ -36,6 +36,32 @@ type Alert struct {
 	Day       string // empty if unknown
 	Estimated bool   // Day is estimated from the vehicle's daily distance
 	Overdue   bool   // the records show that the item is overdue; never set from an estimate
+	Failed    bool   // the item is overdue because an inspection was failed
+
+	// Timing gives Day for a reader, and explains an estimate. It is zero if Text already includes the day.
+	Timing i18n.Message
+}
+
+// Status returns the word for an overdue item.
+func (a Alert) Status() i18n.Message {
+	if a.Failed {
+		return i18n.M("fleet.failed")
+	}
+	return i18n.M("fleet.overdue")
+}
+
+// timed sets the alert's Timing.
+func (a Alert) timed(now time.Time) Alert {
+	switch {
+	case a.Day == "":
+	case !a.Estimated:
+		a.Timing = i18n.Value(i18n.Day(a.Day))
+	case a.Day < dayOf(now):
+		a.Timing = i18n.M("fleet.distance_reached", "day", i18n.Day(a.Day))
+	default:
+		a.Timing = i18n.M("fleet.distance_expected", "day", i18n.Day(a.Day))
+	}
+	return a
 }
 
 // Dates estimates the range of dates on which an item becomes due. The item is due on the given day or at the given
@@ -68,12 +94,12 @@ func (f *Facts) NextInspection(now time.Time) Alert {
 	today, due := dayOf(now), f.Due[0]
 	alert := Alert{Text: i18n.M("fleet.due.inspection"), Day: due.Day}
 	if due.Reached {
-		alert.Text = i18n.M("fleet.due.retest")
+		alert.Text, alert.Failed = i18n.M("fleet.due.retest"), true
 	}
 	if alert.Overdue = due.Reached || due.Day != "" && due.Day < today; alert.Overdue && due.Day > today {
 		alert.Day = ""
 	}
-	return alert
+	return alert.timed(now)
 }
 
 // NextService returns the most urgent open service, which is zero if none is known.
@@ -92,11 +118,15 @@ func (f *Facts) DueSoon(now time.Time) (alerts []Alert) {
 	}
 	if service := f.NextService(now); service.Soon {
 		limit := vehicles.ServiceLimitIn(cmp.Or(f.Unit, "KMT"), service)
-		alerts = append(alerts, Alert{
+		alert := Alert{
 			Text: i18n.M("fleet.due.service", "limit", limit),
 			Day:  service.Date(dayOf(now)), Estimated: service.Expected != "",
 			Overdue: service.State == answers.Overdue,
-		})
+		}
+		if alert.Estimated {
+			alert = alert.timed(now)
+		}
+		alerts = append(alerts, alert)
 	}
 	for _, campaign := range f.Recalls {
 		alerts = append(alerts, Alert{Text: i18n.M("fleet.due.recall", "campaign", campaign)})
@@ -121,7 +151,7 @@ func (f *Facts) CoverAtRisk(now time.Time) (alerts []Alert) {
 		default:
 			continue
 		}
-		alerts = append(alerts, alert)
+		alerts = append(alerts, alert.timed(now))
 	}
 	return alerts
 }

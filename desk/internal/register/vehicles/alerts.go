@@ -46,7 +46,10 @@ func Alerts(history *readmodel.History, lang i18n.Language) (facts []form.Fact) 
 // alertsBesideVerdict is like Alerts, but omits an alert that would repeat the verdict.
 func alertsBesideVerdict(history *readmodel.History, lang i18n.Language) []form.Fact {
 	stated := Verdict(history, lang).Detail.String()
-	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool { return alert.Text.String() == stated })
+	refuted := history.Verdict != nil && history.Verdict.State == buyer.No
+	return slices.DeleteFunc(Alerts(history, lang), func(alert form.Fact) bool {
+		return alert.Text.String() == stated || refuted && alert.Text.ID == "alert.contradicts"
+	})
 }
 
 // DueServices lists the services that are overdue, due, due soon or unclear. The argument km is the vehicle's current

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/verify/answers"
 	"github.com/milepost-log/milepost/verify/buyer"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -89,8 +90,12 @@ func (s *Service) Card(
 	if verdict := history.In(lang).Verdict; verdict != nil {
 		card.addFindings(verdict)
 	}
+	if history.Stolen() && history.Verdict.State != buyer.No {
+		card.Status = form.Fact{Tone: "bad", Text: i18n.M("vehicle.stolen")}
+	}
 	if inspection := history.Meaning.Answers.Inspection; inspection != nil && inspection.Failed != "" {
 		failed := form.Fact{Tone: "bad", Text: i18n.M("alert.inspection_failed", "day", day(inspection.Failed))}
+		failed.Detail = defects(history, inspection.Failed)
 		card.Alerts = append([]form.Fact{failed}, card.Alerts...)
 	}
 	if card.Plate, err = s.OwnPlate(ctx, by, vin); err != nil {
@@ -106,6 +111,21 @@ func (s *Service) Card(
 	}
 	card.Timeline, err = s.timeline(ctx, by, history, lang, filter)
 	return card, err
+}
+
+// defects lists the defects that the latest inspection on a day found.
+func defects(history *readmodel.History, day string) i18n.Message {
+	var found []i18n.Message
+	for _, r := range history.RecordsOf(rectype.InspectionResult) {
+		if r.EventTime.Format(time.DateOnly) != day {
+			continue
+		}
+		found = nil
+		for _, defect := range r.Body.Get("defects").List {
+			found = append(found, i18n.Raw(cmp.Or(defect.Get("text").Str, defect.Get("code").Str)))
+		}
+	}
+	return i18n.Join(found...)
 }
 
 func (c *Card) addFindings(verdict *buyer.Answer) {

@@ -3,6 +3,7 @@ package vehicles
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
@@ -17,6 +18,7 @@ type Summary struct {
 	Plate    string
 	Customer string
 	Sold     bool // the vehicle has changed owner since its customer was entered
+	Known    bool // set by Identify if the vehicle has a page for this user
 	Reading  readmodel.Reading
 }
 
@@ -63,6 +65,26 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, query, after s
 			Key: []string{"v.active_at", "v.id"}, Descending: true, After: after,
 		})
 	})
+}
+
+// Identify returns the names by which a user knows a vehicle. It does not contact a node.
+func (s *Service) Identify(ctx context.Context, by authz.Principal, vin string) (Summary, error) {
+	if by.RequireVehicle(authz.ViewVehicles, vin) != nil {
+		return Summary{VIN: vin}, nil
+	}
+	found, err := store.Read(ctx, s.cfg.DB, func(tx *store.Tx) ([]Summary, error) {
+		if by.Role.IsStaff() {
+			return store.All(tx, summaryScanner(by), `SELECT `+summaryColumns+` FROM vehicles AS v`+summaryJoins+` WHERE v.vin = ?`, vin)
+		}
+		by.Vehicles = map[string]time.Time{vin: by.Vehicles[vin]}
+		assigned, err := listAssigned(tx, by, "", "")
+		return assigned.Items, err
+	})
+	if len(found) == 0 {
+		return Summary{VIN: vin}, err
+	}
+	found[0].Known = true
+	return found[0], err
 }
 
 func find(tx *store.Tx, by authz.Principal, query, after string) (store.Page[Summary], error) {
