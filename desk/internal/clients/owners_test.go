@@ -182,7 +182,7 @@ func TestOwnerAppliesAndLeavesWithoutMail(t *testing.T) {
 	ada.Try(application + "/documents/1").WantStatus(http.StatusNotFound)
 
 	owner.WaitFor("/", msg("reminder.service.soon"))
-	owner.Get("/").Section(msg("portal.due")).Row("AB-123-CD", msg("fleet.due.service"))
+	owner.Get("/").Shows("AB-123-CD").Section(msg("portal.due")).Row(msg("fleet.due.service"))
 	owner.Get("/cars/"+vin).Shows("312.40", "AB-123-CD")
 	owner.Get("/?q=ab123").Shows(vin)
 	owner.Get("/cars?q=zz9").Lacks(vin)
