@@ -34,6 +34,9 @@ type Field struct {
 func need(name string, k Kind, means string) Field { return Field{name, k, false, means} }
 func may(name string, k Kind, means string) Field  { return Field{name, k, true, means} }
 
+// Check validates a value of this field in isolation.
+func (f Field) Check(v jcs.Value) error { return f.Kind.check(v, "") }
+
 func badField(at, format string, args ...any) error {
 	return fault.New("field", at, fmt.Sprintf(format, args...))
 }

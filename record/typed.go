@@ -124,9 +124,6 @@ func (f Field) Value(text string) (jcs.Value, error) {
 	return normalise(f.Kind, v), nil
 }
 
-// Check validates a value of this field in isolation.
-func (f Field) Check(v jcs.Value) error { return f.Kind.check(v, "") }
-
 func (f Field) read(text string) (jcs.Value, error) {
 	kind := f.Kind
 	if o, ok := kind.(OrAll); ok && text != All {
