@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/log"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/fsm"
@@ -187,8 +188,18 @@ func (rd *reading) note(by *verify.Grant, typ string) {
 	}
 }
 
-// shows reports whether the reader may see a record's content.
+// shows reports whether the reader may see a record's content. An amendment repeats the content of its entry, so the
+// reader must be able to see both.
 func (rd *reading) shows(r *record.Record) bool {
+	if r.Type == rectype.CorrectionAmended {
+		if entry, _, err := recordAt(rd.view, r.Body.Get("target").Str); err != nil || !rd.permits(entry) {
+			return false
+		}
+	}
+	return rd.permits(r)
+}
+
+func (rd *reading) permits(r *record.Record) bool {
 	var by *verify.Grant
 	var err error
 	rd.srv.State.WithAuthority(func(a *verify.Authority) {

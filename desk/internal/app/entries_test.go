@@ -129,6 +129,7 @@ func TestCostsFollowTheCorrectionOfAVisit(t *testing.T) {
 	confirmRecord(clerk, fillCorrection(clerk, "withdraw", vin, visit, "reason", "wrong_vehicle").Shows(msg("entry.also_withdrawn")))
 	d.Sync()
 	clerk.Get(history).Lacks("100.00")
+	clerk.Get("/cars").Lacks("84,210")
 	entries, err := d.Records.Entries(t.Context(), clerk.Principal, vin)
 	desktest.Must(t, err)
 	var states []effective.State

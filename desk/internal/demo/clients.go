@@ -49,7 +49,7 @@ func inLyon(street string) ubl.Address {
 func (w *world) addCompany(member, name, street string, vins ...string) (id int64) {
 	d := w.desks[member]
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) (err error) {
-		if id, err = customers.Create(tx, administrator, customers.Contact{Name: name}); err != nil {
+		if id, err = customers.Create(tx, administrator, customers.Contact{Name: name, Phone: "04 65 71 00 08"}); err != nil {
 			return err
 		}
 		err = tx.Exec(`INSERT INTO clients (customer, kind) VALUES (?, ?)`, id, clientaccounts.Company)

@@ -40,7 +40,7 @@ func importRealHistories(w *world) {
 			owner := person(vehicleCount + 1 + i)
 			w.openOrder(string(car.VIN), visits.Booked, "expected", w.day(3+i), "plate", fmt.Sprintf("GB-90%d-EX", i),
 				"customer", owner.Name, "phone", owner.Phone,
-				"notes", "Service. The British readings of this car are real. Source: "+car.Source+".")
+				"notes", "First service in France.\nThe British readings are real. Source: "+car.Source+".")
 		})
 	}
 }

@@ -1,6 +1,8 @@
 package apps
 
 import (
+	"fmt"
+
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
@@ -18,8 +20,10 @@ func DemoCommand() *cli.Command {
 				return err
 			}
 			if c.Bool("desk") {
-				// The error is ignored because the desk also works without the page that checks proof files.
-				page, _ := checkingPage("")
+				page, err := checkingPage("")
+				if err != nil { // the desk also works without the page that checks proof files
+					fmt.Fprintln(c.App.ErrWriter, "Histories cannot be shared with buyers:", err)
+				}
 				return demo.Desk(c.Context, c.String("dir"), page, c.App.Writer)
 			}
 			return demo.Run(c.Context, c.String("dir"), c.App.Writer)

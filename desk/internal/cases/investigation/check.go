@@ -41,8 +41,12 @@ func (s *Service) checkBatch(ctx context.Context, _ string) error {
 			vins, positions = append(vins, item.VIN), append(positions, i)
 		}
 	}
-	err = s.cfg.Model.ReadEach(ctx, vins, func(i int, history *readmodel.History) {
-		results[positions[i]] = assess(history, items[positions[i]].Claims)
+	err = s.cfg.Model.ReadEach(ctx, vins, func(i int, history *readmodel.History, err error) {
+		if err != nil {
+			results[positions[i]] = Result{Obstacle: Unreadable}
+		} else {
+			results[positions[i]] = assess(history, items[positions[i]].Claims)
+		}
 	})
 	if err != nil {
 		return outage(err)
@@ -132,7 +136,7 @@ func (s *Service) CheckRights(ctx context.Context) error {
 func (s *Service) applyRights(tx *store.Tx, item Item, rights client.VehicleRights) error {
 	// After one of several grants has expired, the others may cover less of the history.
 	expired := item.rightsUntil != 0 && item.rightsUntil != rights.Until
-	if expired || rights.History == (item.Result.Obstacle == NoGrant) {
+	if expired || item.Result.Obstacle == Unreadable || rights.History == (item.Result.Obstacle == NoGrant) {
 		return s.noteChange(tx, item.VIN)
 	}
 	next := nextRightsCheck(tx.Now(), rights)

@@ -23,6 +23,7 @@ const (
 	NoGrant    Obstacle = "no_grant"
 	Withheld   Obstacle = "withheld" // the grant covers only part of the history
 	NoReadings Obstacle = "no_readings"
+	Unreadable Obstacle = "unreadable" // the node failed to serve this history; it is tried again daily
 )
 
 // Result is the outcome of checking one vehicle.

@@ -138,7 +138,7 @@ func (s *Service) countBatch(ctx context.Context, _ string) error {
 		return err
 	}
 	counted := make([]countedVehicle, len(vins))
-	err = s.model.ReadEach(ctx, vins, func(i int, history *readmodel.History) { counted[i] = count(history) })
+	err = s.model.ReadEach(ctx, vins, func(i int, history *readmodel.History, _ error) { counted[i] = count(history) })
 	if logclient.IsUnavailable(err) {
 		return jobs.Unavailable(err)
 	} else if err != nil {

@@ -29,17 +29,23 @@ func (m *Model) Read(ctx context.Context, vin string) (*History, error) {
 }
 
 // ReadEach reads several histories concurrently, and calls visit with each one and its position in the list. The
-// history is nil if the member may not read it. ReadEach waits while a node is busy, and stops at any other error.
-func (m *Model) ReadEach(ctx context.Context, vins []string, visit func(i int, history *History)) error {
+// history is nil if the member may not read it. ReadEach waits while a node is busy, and stops during an outage. If only
+// one history fails, such as one that is too large, visit receives the error instead.
+func (m *Model) ReadEach(ctx context.Context, vins []string, visit func(i int, history *History, err error)) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelReads)
 	for i, vin := range vins {
 		group.Go(func() error {
 			history, err := retry(ctx, func() (*History, error) { return m.Read(ctx, vin) })
-			if err != nil && !logclient.IsForbidden(err) {
+			switch {
+			case logclient.IsForbidden(err):
+				err = nil
+			case err != nil && (logclient.IsUnavailable(err) || ctx.Err() != nil):
 				return err
+			case err != nil:
+				m.cfg.Logger.Warn("cannot read the history of a vehicle", "vehicle", vin, "err", err)
 			}
-			visit(i, history)
+			visit(i, history, err)
 			return nil
 		})
 	}

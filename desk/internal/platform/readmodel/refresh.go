@@ -57,7 +57,7 @@ func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []
 				return nil, err
 			}
 		}
-		if s.rights.History && (len(s.cases) > 0 || s.hasCustomer) {
+		if s.rights.History && (len(s.cases) > 0 || s.hasCustomer || s.activity.corrected) {
 			if err := m.addHistory(ctx, node, s); err != nil {
 				return nil, err
 			}
@@ -109,6 +109,8 @@ func (a *activity) add(r client.OwnRecord) error {
 		a.at = at
 	}
 	switch {
+	case r.Type == rectype.CorrectionWithdrawn || r.Type == rectype.CorrectionAmended:
+		a.corrected = true
 	case r.Type == rectype.VehicleCreated:
 		a.name, a.modelYear = modelName(body), body.Get("model_year").Int
 	case rectype.IsReading(r.Type) && body.Has("value") && !at.Before(a.reading.At):

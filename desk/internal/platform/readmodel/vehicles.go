@@ -71,6 +71,7 @@ type activity struct {
 	orders    []string
 	reading   Reading   // the latest reading; its unit is empty if there is none
 	at        time.Time // time of the latest event
+	corrected bool      // the member has corrected an entry, so only the whole history gives the name and reading
 }
 
 func (a activity) save(tx *store.Tx, id int64) error {
