@@ -40,6 +40,10 @@ func (e *Entry) Amendment(reason string, replacement jcs.Value, eventTime time.T
 			replacement = replacement.With(field, jcs.Text(ref.Hash))
 		}
 	}
+	if opened, err := record.ParseTime(replacement.Get("opened_at").Str); err == nil && opened.After(eventTime) &&
+		!eventTime.Equal(e.latest.EventTime) {
+		replacement = replacement.With("opened_at", jcs.Text(record.FormatTime(eventTime))) // an order opens before it ends
+	}
 	body := e.Withdrawal(reason).Body.With("replacement", replacement).With("replacement_type", jcs.Text(recordType))
 	if !eventTime.Equal(e.Original.EventTime) {
 		body = body.With("event_time", jcs.Text(record.FormatTime(eventTime)))

@@ -93,3 +93,21 @@ func TestFindingReinstatesAndLocksAnEntry(t *testing.T) {
 	h.Cases[0].Decisions = append(h.Cases[0].Decisions, decision("appeal", "granted", "not_actual"))
 	correct(entry().Amendment("other", entry().Latest().Body, ago(48)), effective.StruckOut)
 }
+
+func TestADecisionReplacesTheWithdrawalOfAReading(t *testing.T) {
+	t.Parallel()
+	h := &simulate.History{Now: now, Prompt: true}
+	h.Read("tester", ago(400), 30_000, "KMT")
+	wrong := h.Read("insurer", ago(30), 146_000, "KMT")
+	withdrawal := h.Report().Found.Effective.Entry(wrong).Withdrawal("wrong_vehicle")
+	own := h.Add("insurer", ago(30), withdrawal.Type, withdrawal.Body)
+	excludedBy := func() string { return h.Report().Found.Judgement.Readings[1].By }
+	if excludedBy() != own {
+		t.Fatalf("the reading is excluded by %q", excludedBy())
+	}
+	decision := h.Add("arbitrator", now, rectype.CaseMessage, jcs.Make())
+	h.Effects = []cases.Effect{{Target: wrong, By: decision, Case: "dispute", Index: 4, Kind: cases.Excluded}}
+	if excludedBy() != decision {
+		t.Errorf("after the decision, the reading is excluded by %q", excludedBy())
+	}
+}

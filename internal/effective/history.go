@@ -39,6 +39,7 @@ type Entry struct {
 
 	Corrections []*Correction // the author's withdrawals and amendments, in log order
 	Finding     *Finding      // the arbitrator's finding in force; nil if there is none
+	Visit       *Entry        // for a recall remedy that was removed with its work, the visit
 	StandsFor   string        // for a stand-in, the leaf hash of the reading
 
 	inWorkshop bool
@@ -81,6 +82,7 @@ func Of(in Input) *History {
 	for _, s := range steps {
 		s.apply()
 	}
+	h.removeUnsupportedRemedies()
 	h.replaceStandIns()
 	return h
 }

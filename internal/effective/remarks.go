@@ -35,6 +35,9 @@ func (h *History) Remarks(hash string) (all []Remark) {
 	if e == nil {
 		return nil
 	}
+	if e.Visit != nil {
+		return []Remark{e.Visit.remarkOnRemedy()}
+	}
 	if c := h.corrections[hash]; c != nil && !c.Outcome.TakesEffect() {
 		all = append(all, Remark{Code: RemarkNoEffect})
 	}

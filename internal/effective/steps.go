@@ -201,6 +201,9 @@ func (h *History) effects() []cases.Effect {
 				*last = c
 			}
 		}
+		if e.State == StruckOut {
+			withdrawn = nil // the decision excludes the reading, so its withdrawal no longer casts doubt
+		}
 		for _, c := range []*Correction{amended, withdrawn} {
 			if c != nil {
 				all = append(all, c.effect())

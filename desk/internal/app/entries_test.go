@@ -64,7 +64,7 @@ func (c *consortium) correctEveryEntry(vins ...string) {
 	}
 }
 
-func TestMembersWithoutReadAccessCorrectTheirEntries(t *testing.T) {
+func TestInsurersAndFinanceHousesCorrectTheirEntries(t *testing.T) {
 	t.Parallel()
 	c, vin := startConsortium(t), desktest.VIN(1)
 	c.log.Reading(desktest.Lyon, vin, 40_000, 200)
@@ -106,9 +106,14 @@ func TestMembersWithoutReadAccessCorrectTheirEntries(t *testing.T) {
 	c.insurer.SignIn()
 	c.dealer.SignIn()
 	review := fillCorrection(c.insurer, "withdraw", vin, writeOff, "reason", "wrong_vehicle")
-	confirmRecord(c.insurer, review.Shows(msg("record.warning.needs_decision")))
+	confirmRecord(c.insurer, review.Shows(msg("entry.warning.pending")))
 	c.card(vin, "entries", writeOff).Shows(msg("entry.state.pending"))
 	c.dealer.Try("/cars/" + vin + "/record/withdraw?target=" + writeOff).WantStatus(http.StatusForbidden)
+
+	// Without the history, the finance house's desk cannot know whether a late correction is evident.
+	c.lessor.SignIn()
+	confirmRecord(c.lessor, fillCorrection(c.lessor, "amend", vin, reading, "km", "44000").Shows(msg("entry.warning.uncertain")))
+	c.lessor.Get("/cars/"+vin+"/entries/"+reading).Shows(msg("entry.state.sent"), "44,000 km")
 }
 
 func TestCostsFollowTheCorrectionOfAVisit(t *testing.T) {

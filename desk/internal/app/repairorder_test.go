@@ -235,6 +235,14 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 	ada.WaitFor("/visit?vin="+vin, msg("alert.corrected", "entered", "12 km", "mileage", "44,012 km"))
 	ada.Get("/cars/" + vin).Shows(msg("locale:record.correction.requested"))
 
+	// The recall follows its visit: it stays closed when the date is corrected, and reopens with the withdrawal.
+	visit := entryOf(t, log, vin, "service.visit/1")
+	confirmRecord(ada, fillCorrection(ada, "amend", vin, visit, "day", log.Now().AddDate(0, 0, -3).Format(time.DateOnly)))
+	ada.WaitFor("/cars/"+vin+"/entries/"+visit, msg("entry.state.amended"))
+	ada.Get("/cars/" + vin).Lacks(msg("visit.recall"))
+	confirmRecord(ada, fillCorrection(ada, "withdraw", vin, visit, "reason", "work_not_done"))
+	ada.WaitFor("/cars/"+vin, msg("visit.recall"))
+
 	// The second of two readings on one day is not hidden behind the first.
 	other := desktest.VIN(2)
 	log.Reading(desktest.Lyon, other, 41_000, 300)

@@ -37,7 +37,7 @@ func TestMistypedReceiptIsQueriedAndCorrected(t *testing.T) {
 	request := owner.Get(car+"/correction").Form("target", "target", leaf)
 	owner.PostFiles(car+"/correction", request, nil).WantStatus(http.StatusUnprocessableEntity)
 	owner.PostFiles(car+"/correction", desktest.Set(request, "km", "78000"), nil)
-	g.ada.Get("/tickets/1").Shows("Pneus Express", "78000")
+	g.ada.Get("/tickets/1").Shows("Pneus Express", "78,000 km")
 
 	edit := g.ada.Get(car + "/record/amend?target=" + leaf)
 	review := g.ada.Post(edit.Path, edit.Form("do=amend", "km", "78000"))

@@ -37,6 +37,7 @@ func New(below *platform.Area) *Area {
 	})
 	a.Facts = &vehiclefacts.Collector{DB: a.DB, Store: new(vehiclefacts.Store), Member: a.Member}
 	a.Model.Observe(a.Facts.Observe)
+	a.Model.Observe(recording.ObserveDecisions)
 	a.Recalls = recalls.New(a.DB, a.Log, a.Jobs)
 	a.Model.ObserveCampaigns(a.Recalls.NoteChange)
 	a.Records = &recording.Service{

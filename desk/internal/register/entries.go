@@ -15,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 // entryPages shows the entries about a vehicle in all their versions, and leads to their correction.
@@ -111,7 +112,13 @@ func describeEntry(r *ui.Request, entries recording.Entries, e recording.Entry) 
 		view.Original = vehicles.Version(e.Original)
 	}
 	for _, c := range e.Corrections {
-		view.Trail = append(view.Trail, describeCorrection(c))
+		view.Trail = append(view.Trail, describeCorrection(c, e.Partial))
+	}
+	if e.Partial && vehicles.PendingCorrection(e.Entry) != nil {
+		view.Status = form.Fact{Tone: "none", Text: i18n.M("entry.state.sent")}
+	}
+	if e.Visit != nil {
+		view.Trail = append(view.Trail, form.Fact{Tone: "warn", Text: i18n.M("entry.removed_with_visit")})
 	}
 	if e.Finding != nil {
 		view.Trail = append(view.Trail, vehicles.FindingOn(e.Finding))
@@ -125,7 +132,7 @@ func describeEntry(r *ui.Request, entries recording.Entries, e recording.Entry) 
 	return view
 }
 
-func describeCorrection(c *effective.Correction) form.Fact {
+func describeCorrection(c *effective.Correction, partial bool) form.Fact {
 	day, reason := i18n.Date(time.UnixMilli(c.Time)), vehicles.CodeLabel("code", c.Record.Body.Get("reason").Str)
 	fact := form.Fact{
 		Tone: "good", Text: i18n.M("entry.withdrawal", "day", day, "reason", reason),
@@ -137,6 +144,9 @@ func describeCorrection(c *effective.Correction) form.Fact {
 	if !c.Outcome.TakesEffect() {
 		fact.Tone = "warn"
 	}
+	if partial && c.Outcome == effective.NeedsDecision {
+		fact.Detail = i18n.M("entry.outcome.uncertain")
+	}
 	return fact
 }
 
@@ -145,24 +155,35 @@ func describeCorrection(c *effective.Correction) form.Fact {
 func entryActions(r *ui.Request, entries recording.Entries, e recording.Entry) (actions []ui.Link) {
 	path := vehicles.Path(entries.VIN)
 	add := func(label, page, target string) {
-		actions = append(actions, ui.Link{Label: i18n.M(label), URL: path + page + "?target=" + url.QueryEscape(target)})
+		actions = append(actions, ui.Link{Label: i18n.M(label), URL: path + page + "target=" + url.QueryEscape(target)})
 	}
 	switch {
 	case e.CanCorrect && e.Current != nil:
-		add("entry.amend", "/record/amend", e.Hash)
-		add("entry.withdraw", "/record/withdraw", e.Hash)
-	case e.CanCorrect && e.State == effective.Withdrawn:
-		add("entry.restore", "/record/amend", e.Hash)
+		add("entry.amend", "/record/amend?", e.Hash)
+		add("entry.withdraw", "/record/withdraw?", e.Hash)
+	case e.CanCorrect && e.State == effective.Withdrawn && e.Visit == nil:
+		add("entry.restore", "/record/amend?", e.Hash)
 	}
 	if !r.Principal.Can(authz.OpenCases) || entries.History == nil || !entries.History.Complete() {
 		return actions
 	}
-	if pending := vehicles.PendingCorrection(e.Entry); pending != nil && e.Own {
-		add("entry.request_decision", "/open/dispute", pending.Hash)
+	if pending := undecided(entries, e); pending != nil && e.Own {
+		add("entry.request_decision", "/open/dispute?claim=other&", pending.Hash)
 	} else if !e.Own && e.Current != nil {
-		add("entry.dispute", "/open/dispute", e.Hash)
+		add("entry.dispute", "/open/dispute?", e.Hash)
 	} else if n := len(e.Corrections); !e.Own && n > 0 && e.State == effective.Withdrawn {
-		add("entry.dispute_withdrawal", "/open/dispute", e.Corrections[n-1].Hash)
+		add("entry.dispute_withdrawal", "/open/dispute?", e.Corrections[n-1].Hash)
 	}
 	return actions
+}
+
+// undecided returns the latest correction if a decision could change its effect: it has not taken effect, or it concerns
+// a reading of a vehicle whose mileage is in doubt.
+func undecided(entries recording.Entries, e recording.Entry) *effective.Correction {
+	n, verdict := len(e.Corrections), entries.History.Verdict
+	doubted := verdict != nil && verdict.State != buyer.Yes && rectype.IsReading(e.Original.Type)
+	if n > 0 && doubted && e.Finding == nil && e.Corrections[n-1].Finding == nil {
+		return e.Corrections[n-1]
+	}
+	return vehicles.PendingCorrection(e.Entry)
 }

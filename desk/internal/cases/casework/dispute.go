@@ -39,7 +39,7 @@ func (o *opening) targetOptions() []form.Option {
 		}
 		obstacle := effective.ObstacleOf(r.Type)
 		if obstacle == "" || o.history.Meaning.Effective.Correction(leaf) != nil || slices.Contains(o.targets, leaf) {
-			all = append(all, form.Option{Value: leaf, Label: i18n.M("case.reading.option", "distance", vehicles.Title(r),
+			all = append(all, form.Option{Value: leaf, Label: i18n.M("case.reading.option", "distance", vehicles.TitleIn(o.history, r),
 				"day", i18n.Day(r.EventTime.Format(time.DateOnly)), "author", o.history.AuthorOf(leaf))})
 		}
 	}

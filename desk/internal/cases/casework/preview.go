@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/cases/evidence"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -42,7 +43,11 @@ func (c *caseFile) outcomes(recordType string) []Outcome {
 		}
 		answer := c.suppose(recordType, findings, "granted")
 		if answer != nil {
-			all = append(all, c.outcome(label, answer))
+			outcome := c.outcome(label, answer)
+			if r := c.history.Find(target); found == "not_actual" && r != nil && effective.Correctable(r.Record.Type) == nil {
+				outcome.Details = append(outcome.Details, i18n.M("preview.struck_out"))
+			}
+			all = append(all, outcome)
 		}
 		return answer != nil
 	}

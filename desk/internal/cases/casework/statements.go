@@ -138,7 +138,7 @@ func (c *caseFile) describeTarget(leaf string) i18n.Message {
 		return i18n.M("case.target.withheld")
 	}
 	r := result.Record
-	what := vehicles.Title(r)
+	what := vehicles.TitleIn(c.history, r)
 	if reading := recbody.ReadingOf(r.Body); rectype.IsReading(r.Type) && reading.HasValue {
 		what = i18n.Distance(reading.Value, reading.Unit)
 	}

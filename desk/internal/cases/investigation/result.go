@@ -32,7 +32,7 @@ type Result struct {
 	Name     string      `json:"name,omitempty"`     // make and model
 	Verdict  buyer.State `json:"verdict,omitempty"`
 	DoubtKM  int64       `json:"doubt_km,omitempty"` // the largest distance in doubt; 0 if none or unknown
-	Disputed bool        `json:"disputed,omitempty"` // a dispute about the vehicle is open
+	Disputed bool        `json:"disputed,omitempty"` // a dispute about the vehicle awaits its first decision
 
 	// Reason holds the verdict's sentence on the doubt, in each language. It is nil if the history itself is not in
 	// doubt.
@@ -88,7 +88,7 @@ func assess(history *readmodel.History, claims []Claim) Result {
 	verdict := history.Verdict
 	r := Result{Name: history.Name, Verdict: verdict.State, Comparisons: compare(history, claims)}
 	r.Disputed = slices.ContainsFunc(history.Meaning.Cases, func(c cases.Status) bool {
-		return c.Kind == "dispute" && c.Open
+		return c.Kind == "dispute" && c.Open && len(c.Decisions) == 0
 	})
 	if verdict.InDoubtKM != nil {
 		r.DoubtKM = *verdict.InDoubtKM

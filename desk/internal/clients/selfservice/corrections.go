@@ -19,6 +19,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/effective"
+	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -118,8 +119,13 @@ func (s *Service) referEntry(
 	explanation := strings.TrimSpace(posted.Values.Get("message"))
 	text := i18n.M("portal.correction.entry", "entry", vehicles.Version(entry.Latest()), "explanation", explanation)
 	if typed := strings.TrimSpace(posted.Values.Get("km")); typed != "" {
+		unit := cmp.Or(recbody.ReadingIn(entry.Original.Type, entry.Latest().Body).Unit, "KMT")
+		value, unit, ok := form.ParseReading(typed, unit)
+		if !ok {
+			return Result{}, form.Errors{"km": i18n.M("portal.invalid_mileage")}
+		}
 		text = i18n.M("portal.correction.entry.mileage",
-			"entry", vehicles.Version(entry.Latest()), "mileage", typed, "explanation", explanation)
+			"entry", vehicles.Version(entry.Latest()), "mileage", i18n.Distance(value, unit), "explanation", explanation)
 	} else if explanation == "" {
 		return Result{}, form.Errors{"message": i18n.M("form.required")}
 	}

@@ -41,6 +41,7 @@ func (c *composer) target() (Entries, Entry, bool) {
 	c.spec.Fields = append(c.spec.Fields, form.Field{
 		Name: "target", Kind: form.Hidden, Value: entry.Hash, Label: i18n.M("entry.label"),
 	})
+	c.warned = map[string]i18n.Message{}
 	c.shown["target"] = vehicles.Version(entry.Latest())
 	c.note("none", vehicles.Version(entry.Latest()))
 	return entries, entry, true
@@ -80,6 +81,10 @@ func amend(c *composer) {
 		return
 	}
 	latest := entry.Latest()
+	if entry.Current == nil {
+		c.note("warn", i18n.M("entry.restoring"))
+		c.extra = append(c.extra, Item{Label: i18n.M("entry.restore"), Value: i18n.M("entry.restoring")})
+	}
 	when, reason := latest.EventTime, "entry_error"
 	day := c.input(form.Field{Name: "day", Kind: form.Date, Value: dayOf(latest), Required: true})
 	moved, err := time.ParseInLocation(time.DateOnly, day, c.now.Location())
@@ -127,9 +132,16 @@ func (c *composer) correct(entry Entry, draft effective.Draft) {
 		return
 	}
 	c.add(submit.Entry{Type: draft.Type, Subject: draft.Subject, Body: draft.Body})
-	if !outcome.TakesEffect() {
-		c.warned = map[string]i18n.Message{"needs_decision": i18n.M("record.warning.needs_decision")}
+	warn := func(id string) { c.warned[id+entry.Hash] = i18n.M(id, "entry", vehicles.Version(entry.Latest())) }
+	switch {
+	case !outcome.TakesEffect() && entry.Partial:
+		warn("entry.warning.uncertain")
 		return
+	case !outcome.TakesEffect():
+		warn("entry.warning.pending")
+		return
+	case rectype.IsReading(entry.Original.Type) && draft.Type == rectype.CorrectionWithdrawn:
+		warn("entry.warning.withdrawn_reading")
 	}
 	c.effects = append(c.effects, func(tx *store.Tx, last submit.Record) error {
 		return updateFollowUps(tx, entry.Hash, draft.Type == rectype.CorrectionWithdrawn, last)

@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/judge"
@@ -24,6 +25,9 @@ type Entry struct {
 	Author     string // legal name
 	Own        bool   // the desk's member is the author
 	CanCorrect bool
+	// Partial is true if the desk cannot see the whole history. A correction that seems to need a decision may then
+	// have taken effect, because other entries can show that the error was evident.
+	Partial bool
 
 	source *effective.History
 }
@@ -101,18 +105,28 @@ func (s *Service) entries(ctx context.Context, by authz.Principal, vin string, h
 		}
 		result.All = append(result.All, Entry{
 			Entry: e, source: source, Author: s.Log.Member(ctx, e.Original.Author).LegalName,
+			Partial:    history == nil || !history.Complete(),
 			Own:        e.Original.Author == s.Log.Name(),
 			CanCorrect: effective.MayCorrect(s.Log.Name(), e.Original) == nil && mayCorrect(by, e.Original.Type),
 		})
 	}
-	if history != nil {
+	addRead := func() {
 		for _, logged := range history.Results {
 			add(history.Meaning.Effective, verify.Hex(logged.Hash))
 		}
 	}
+	if history != nil && history.Complete() {
+		addRead()
+	}
+	if history != nil && !history.Complete() {
+		signed = withOwnFrom(history, s.Log.Name(), signed)
+	}
 	own := effective.Of(signed)
 	for _, logged := range slices.Concat(signed.Vehicle, signed.Workshop) {
 		add(own, logged.Hash)
+	}
+	if history != nil {
+		addRead()
 	}
 	slices.SortStableFunc(result.All, func(a, b Entry) int {
 		return cmp.Or(b.Latest().EventTime.Compare(a.Latest().EventTime), cmp.Compare(b.Index, a.Index))
@@ -137,6 +151,23 @@ func signedHere(tx *store.Tx, vin string) (in effective.Input, err error) {
 		}
 	}
 	return in, err
+}
+
+// withOwnFrom adds the member's records that a partial history shows. Such a history may lack the corrections that this
+// desk has made to them.
+func withOwnFrom(history *readmodel.History, member string, in effective.Input) effective.Input {
+	for _, logged := range client.EntriesOf(history.Results, history.Subject()) {
+		if logged.Record != nil && logged.Record.Author == member {
+			in.Vehicle = append(in.Vehicle, logged)
+		}
+	}
+	slices.SortStableFunc(in.Vehicle, func(a, b judge.Entry) int { return cmp.Compare(a.Index, b.Index) })
+	in.Vehicle = slices.CompactFunc(in.Vehicle, func(a, b judge.Entry) bool { return a.Hash == b.Hash })
+	in.Cases = history.Meaning.Cases
+	if known := history.Response.Known; known != nil {
+		in.Effects = known.Effects
+	}
+	return in
 }
 
 // mayCorrect reports whether a user may correct the member's entries of a type. That needs the permission to enter

@@ -71,7 +71,7 @@ func codes(values ...string) (options []form.Option) {
 		case locale.Has("fuel." + value):
 			label = i18n.Shared("fuel." + value)
 		default:
-			label = vehicles.CodeLabel("component", value)
+			label = vehicles.Capitalised(vehicles.CodeLabel("component", value))
 		}
 		options = append(options, form.Option{Value: value, Label: label})
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/node/client"
 )
 
 // FollowUp reminds staff to enter a record that an earlier record calls for. For example, the start of a lease
@@ -57,6 +58,22 @@ func updateFollowUps(tx *store.Tx, leaf string, withdrawn bool, correction submi
 		tx.Exec(`UPDATE follow_ups SET closed_by = ?2 WHERE opened_by = `+entry+` AND closed_by IS NULL`, leaf, correction.ID),
 		tx.Exec(`UPDATE OR IGNORE follow_ups SET closed_by = NULL WHERE closed_by = `+entry, leaf),
 	)
+}
+
+// ObserveDecisions closes the follow-ups of entries that are no longer in force, for example after an arbitrator's
+// decision, and reopens them if the entry returns. It is an observer for the read model.
+func ObserveDecisions(_ context.Context, _ *client.Client, history *readmodel.History) func(*store.Tx) error {
+	return func(tx *store.Tx) (err error) {
+		for _, e := range history.Meaning.Effective.Changed() {
+			change := `SET closed_by = opened_by WHERE closed_by IS NULL`
+			if e.Current != nil {
+				change = `SET closed_by = NULL WHERE closed_by = opened_by`
+			}
+			err = errors.Join(err,
+				tx.Exec(`UPDATE follow_ups `+change+` AND opened_by = (SELECT id FROM records WHERE leaf = ?)`, e.Hash))
+		}
+		return err
+	}
 }
 
 // FollowUps returns a page of the follow-ups that the user is permitted to complete. By default, the earliest due

@@ -130,7 +130,9 @@ func (c *composer) warnings(checked []client.CheckedRecord) (map[string]i18n.Mes
 		}
 		var confirmed []string
 		for _, warning := range result.Warnings {
-			warnings[warning.Code] = describeWarning(warning)
+			if warning.Code != "needs_decision" || len(c.warned) == 0 { // the form's own warning names the entry
+				warnings[warning.Code] = describeWarning(warning)
+			}
 			confirmed = append(confirmed, warning.Code)
 		}
 		if slices.Sort(confirmed); entry.Type == rectype.OdometerReading {

@@ -98,6 +98,9 @@ func (s *Service) Card(
 		failed.Detail = defects(history, inspection.Failed)
 		card.Alerts = append([]form.Fact{failed}, card.Alerts...)
 	}
+	if len(card.Covers) > 0 && len(history.Assess("").Missed) > 0 {
+		card.Terms = append(card.Terms, form.Fact{Tone: "warn", Text: i18n.M("vehicle.missed_service")})
+	}
 	if card.Plate, err = s.OwnPlate(ctx, by, vin); err != nil {
 		return nil, err
 	}

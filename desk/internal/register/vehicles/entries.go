@@ -26,6 +26,18 @@ type version struct{ record *record.Record }
 
 func (v version) Format(l locale.Language) string { return effective.Summary(v.record, l) }
 
+// TitleIn is like Title, but names a withdrawal or amendment by the entry that it concerns.
+func TitleIn(history *readmodel.History, r *record.Record) i18n.Message {
+	switch c := history.Meaning.Effective.Correction(verify.Hex(r.Hash)); {
+	case c == nil || c.Target == nil:
+		return Title(r)
+	case c.Version == nil:
+		return i18n.M("entry.title.withdrawal", "entry", Version(c.Target.Original))
+	default:
+		return i18n.M("entry.title.amendment", "entry", Version(c.Version))
+	}
+}
+
 // PendingCorrection returns the author's latest correction if it still awaits a decision, or else nil.
 func PendingCorrection(e *effective.Entry) *effective.Correction {
 	n := len(e.Corrections)

@@ -43,8 +43,10 @@ func (in Input) validate(known []string) form.Errors {
 	report("expected", checkDay(in.Day))
 	report("next_day", checkDay(in.NextDay))
 	report("notes", checkNotes(in.Notes))
-	if km, ok := in.nextServiceKM(); in.NextMileage != "" && (!ok || km > record.MaxOdometer) {
+	if km, ok := in.nextServiceKM(); in.NextMileage != "" && !ok {
 		report("next_km", i18n.M("visit.error.mileage"))
+	} else if km > record.MaxOdometer {
+		report("next_km", i18n.M("visit.error.next_mileage", "limit", int64(record.MaxOdometer)))
 	}
 	if in.OdometerWork+in.OdometerAfter != "" {
 		if !slices.Contains(OdometerWork, in.OdometerWork) {
