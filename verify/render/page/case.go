@@ -131,7 +131,8 @@ func deadlineOf(r *reporter, t *cases.ClockStatus, c *cases.Status) deadline {
 func statementOf(r *reporter, e *entry, c *cases.Status) statementView {
 	body := e.rec.Body
 	s := statementView{
-		When: moment(r, e.res.Time, c), Who: locale.List(e.Author, clean(e.rec.Actor)), What: e.What,
+		When: moment(r, e.res.Time, c), What: e.What,
+		Who:     locale.List(e.Author, r.When(e.rec.Actor != "", "ref.actor", "actor", clean(e.rec.Actor))),
 		Details: slices.Clone(e.Details),
 		Reasons: locale.NonEmpty(clean(body.Get("remedy").Str), clean(body.Get("reasons").Str)),
 	}
@@ -162,10 +163,10 @@ func lineOf(r *reporter, index int, line recbody.Line, later []*entry) lineView 
 		}
 		switch status := body.Get("status").Str; {
 		case own.Get("ok").Int == 1, !own.Has("ok") && status == "approved":
-			decision = "dossier.paid"
+			decision = "dossier.line.approved"
 		case own.Has("ok"), status == "refused":
-			decision = "dossier.not_paid"
-		case e.rec.Type == rectype.WarrantyAppealDecided && decision != "dossier.paid":
+			decision = "dossier.line.refused"
+		case e.rec.Type == rectype.WarrantyAppealDecided && decision != "dossier.line.approved":
 			decision = "dossier.appeal." + body.Get("outcome").Str
 		}
 	}
