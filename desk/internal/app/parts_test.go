@@ -76,10 +76,11 @@ func TestPartsOrderInABrowser_Long(t *testing.T) {
 
 	b.visit(buyer, "/parts/settings", msg("parts.tokens"))
 	b.send("pin", msg("parts.cart"), "shortcuts", "cart")
-	b.See(msg("parts.orders"), msg("parts.warehouse"), msg("parts.warranty"), msg("parts.reports"), msg("parts.settings"))
 	b.Wait(`location.pathname === "/"`)
 	b.Inspect("parts-home")
-	b.Click(`#areas [href="/parts"]`)
+	b.Click(`#shortcuts [href="/parts/cart"]`)
+	b.See(msg("parts.cart.none"), msg("parts.orders"), msg("parts.warranty"), msg("parts.settings"))
+	b.Click(`.tabs [href="/parts"]`)
 	b.See("Van brake pads")
 	b.Fill("#filter-vin", vin)
 	b.Click(b.Button(msg("list.filter")))

@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
 
 // maxCaseUpload limits the total size of a case form and its files, in bytes.
@@ -55,7 +56,7 @@ func (p casePages) show(r *ui.Request, vin string) error {
 	if err != nil {
 		return err
 	}
-	return renderCaseResult(r, result)
+	return p.render(r, result)
 }
 
 func (p casePages) submit(r *ui.Request, vin string) error {
@@ -74,7 +75,7 @@ func (p casePages) submit(r *ui.Request, vin string) error {
 	if err != nil {
 		return err
 	}
-	return renderCaseResult(r, result)
+	return p.render(r, result)
 }
 
 // rescueDraft stores the text of a form that was posted after the session had expired.
@@ -91,7 +92,13 @@ func (p casePages) rescueDraft(r *ui.Request) (resumeURL string) {
 	return draft.Link(draft.ID)
 }
 
-func renderCaseResult(r *ui.Request, result casework.Result) error {
+// caseView is the data of case.html and case-open.html.
+type caseView struct {
+	*casework.Page
+	Identity vehicles.Summary
+}
+
+func (p casePages) render(r *ui.Request, result casework.Result) error {
 	page := ui.Page{Section: "cases", URL: result.URL}
 	switch {
 	case result.Status == casework.Accepted:
@@ -106,8 +113,17 @@ func renderCaseResult(r *ui.Request, result casework.Result) error {
 	default:
 		page.Template, page.Title = "case", result.Page.Case.Kind
 	}
-	if r.Method != http.MethodPost {
-		return r.Render(http.StatusOK, page, result.Page)
+	identity, err := p.Vehicles.Identify(r.Context(), r.Principal, result.Page.VIN)
+	if err != nil {
+		return err
 	}
-	return r.Render(ui.FormStatus(result.Page.Errors), page, result.Page)
+	if identity.Name == "" && result.Page.Vehicle != identity.VIN { // the read model does not have the vehicle yet
+		identity.Name = result.Page.Vehicle
+	}
+	identity.Known = true // the case was loaded from the vehicle's history
+	view := caseView{result.Page, identity}
+	if r.Method != http.MethodPost {
+		return r.Render(http.StatusOK, page, view)
+	}
+	return r.Render(ui.FormStatus(result.Page.Errors), page, view)
 }

@@ -27,7 +27,11 @@ func (a *Area) agenda(r *ui.Request) (casework.Agenda, error) {
 func (a *Area) todos(r *ui.Request) (ui.Todos, error) {
 	agenda, err := a.agenda(r)
 	return ui.FirstTodos(agenda.Mine, allCases, func(item casework.Item) ui.Todo {
-		details := []i18n.Message{vehicles.CodeLabel("case.kind", item.Kind), i18n.Raw(cmp.Or(item.Vehicle, item.VIN))}
+		details := []i18n.Message{vehicles.CodeLabel("case.kind", item.Kind)}
+		if !item.Own {
+			details = append(details, i18n.Raw(item.Opener))
+		}
+		details = append(details, item.Subject, i18n.Raw(cmp.Or(item.Vehicle, item.VIN)))
 		if item.Plate == "" && item.Vehicle != "" {
 			details = append(details, i18n.Raw(item.VIN))
 		}
@@ -51,7 +55,7 @@ func (a *Area) board(r *ui.Request) (board []ui.BoardColumn, err error) {
 		}
 		column := &board[slices.Index(kinds, item.Kind)]
 		column.Add(ui.BoardCard{
-			Plate: item.Plate, Title: i18n.Raw(cmp.Or(item.Vehicle, item.VIN)), Text: item.State,
+			Plate: item.Plate, Title: i18n.Raw(cmp.Or(item.Vehicle, item.VIN)), Text: i18n.Join(item.Subject, item.State),
 			Subtitle: i18n.M("case.waiting_for", "parties", item.Who), Status: dueCell(item), URL: item.URL,
 		}, allCases.URL)
 		if agenda.Others.Next != "" {

@@ -50,9 +50,14 @@ func (p ticketsPage) Render(r *ui.Request, errs form.Errors) (err error) {
 }
 
 func (p ticketsPage) list(r *ui.Request, onlyOpen bool, cursorParam string) (ui.Table, error) {
-	tickets, err := p.Help.Tickets(r.Context(), r.Principal, onlyOpen, r.FormValue(cursorParam))
+	tickets, err := p.Help.Tickets(r.Context(), r.Principal, onlyOpen, r.Sort(cursorParam), r.FormValue(cursorParam))
 	list := ui.NewTable(r.Pager(cursorParam, tickets.Next),
 		i18n.M("ticket.subject"), i18n.M("ticket.priority"), i18n.M("column.state"))
+	if onlyOpen || r.Principal.Client != 0 {
+		for i, name := range []string{"subject", "priority", "state"} {
+			r.MakeSortable(&list.Columns[i], cursorParam, name)
+		}
+	}
 	for _, ticket := range tickets.Items {
 		list.Rows = append(list.Rows, []ui.Cell{
 			{Text: i18n.Raw(ticket.Subject), Detail: i18n.Raw(ticket.CustomerName), URL: ticket.Path()},

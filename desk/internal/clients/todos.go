@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/clients/outlook"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 )
 
@@ -53,7 +54,7 @@ func (p helpPages) ticketTodos(r *ui.Request) (ui.Todos, error) {
 	if !r.Principal.Can(helpdesk.AnswerTickets) {
 		return ui.Todos{}, nil
 	}
-	page, err := p.Help.Tickets(r.Context(), r.Principal, true, "")
+	page, err := p.Help.Tickets(r.Context(), r.Principal, true, store.Sort{}, "")
 	return ui.FirstTodos(page, ui.Link{Label: i18n.M("menu.tickets"), URL: "/tickets"}, func(ticket helpdesk.Ticket) ui.Todo {
 		todo := ui.Todo{
 			Tone: "warn", Text: i18n.M("ticket.todo", "client", ticket.CustomerName, "subject", ticket.Subject),

@@ -90,8 +90,12 @@ func (p segmentPage) memberTable(r *ui.Request, segment int64) (ui.Table, error)
 	list := ui.NewTable(r.Pager("after", page.Next),
 		facts.FieldLabel("customer"), facts.FieldLabel("name"), facts.FieldLabel("email"), facts.FieldLabel("phone"))
 	for _, m := range page.Items {
+		name := ui.TextCell(m.Name)
+		if m.Name == "" {
+			name = ui.Cell{Tone: "none", Text: i18n.M("segments.member.withheld")}
+		}
 		list.Rows = append(list.Rows, []ui.Cell{
-			ui.TextCell(fmt.Sprint(m.Customer)), ui.TextCell(m.Name), ui.TextCell(m.Email), ui.TextCell(m.Phone),
+			ui.TextCell(fmt.Sprint(m.Customer)), name, ui.TextCell(m.Email), ui.TextCell(m.Phone),
 		})
 	}
 	return list, err

@@ -33,7 +33,7 @@ func (p sharingPage) Render(r *ui.Request, errs form.Errors) error {
 		}
 		view.List.Rows = append(view.List.Rows, []ui.Cell{
 			{Text: d.Title(), Detail: i18n.Value(d.At)}, dataCell(d.Route, d.Terms), purposeCell(d.Terms), state,
-			{Text: i18n.M("receipts.title"), URL: receipts.Path(disclosure.Receipt)},
+			{Text: i18n.M("todo.open"), URL: receipts.Path(disclosure.Receipt)},
 		})
 	}
 	if consent.MayDecide(r.Principal, r.Principal.Client) {

@@ -109,6 +109,7 @@ func (p businessPage) Render(r *ui.Request, errs form.Errors) error {
 	if d.Logo != "" {
 		spec.Fields = append(spec.Fields, form.Field{
 			Name: "remove", Kind: form.Checkboxes, Label: i18n.M("branding.logo.current"),
+			Help:    i18n.M("branding.logo.shown"),
 			Options: []form.Option{{Value: "yes", Label: i18n.M("branding.logo.remove")}},
 		})
 	}
@@ -117,10 +118,11 @@ func (p businessPage) Render(r *ui.Request, errs form.Errors) error {
 		spec.Facts = []form.Fact{{Tone: "info", Text: i18n.M("branding.stored"), Detail: saved}}
 	}
 	view := struct {
-		Form   form.View
-		Saved  bool
-		Portal *url.URL
-	}{r.Present(spec, errs), r.FormValue("saved") != "", p.PortalURL}
+		Form    form.View
+		Saved   bool
+		LogoURL string
+		Portal  *url.URL
+	}{r.Present(spec, errs), r.FormValue("saved") != "", p.Brand(r).LogoURL, p.PortalURL}
 	return r.Render(ui.FormStatus(errs), r.Page("business", "settings", i18n.M("branding.title")), view)
 }
 

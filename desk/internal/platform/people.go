@@ -46,6 +46,7 @@ func ReadAccess(r *ui.Request) auth.Access {
 
 type peopleView struct {
 	auth.Overview
+	Columns                    []ui.Column
 	UserPager, InvitationPager ui.Pager
 	Invite                     form.View
 }
@@ -53,7 +54,8 @@ type peopleView struct {
 func (p accountPages) showPeople(r *ui.Request) error { return p.renderPeople(r, nil) }
 
 func (p accountPages) renderPeople(r *ui.Request, errs form.Errors) error {
-	overview, err := p.Auth.As(r.Principal).Overview(r.Context(), r.FormValue("after"), r.FormValue("invitations"))
+	overview, err := p.Auth.As(r.Principal).SortedOverview(r.Context(), r.Sort("after"),
+		r.FormValue("after"), r.FormValue("invitations"))
 	if err != nil {
 		return err
 	}
@@ -63,7 +65,14 @@ func (p accountPages) renderPeople(r *ui.Request, errs form.Errors) error {
 		Fields: slices.Insert(accessFields(auth.Access{}), 0, name),
 	}
 	page := ui.Page{Template: "people", Title: i18n.M("menu.people"), Section: "people", URL: "/people"}
+	columns := ui.NewTable(ui.Pager{},
+		i18n.M("auth.name"), i18n.M("auth.email"), i18n.M("people.role"), i18n.M("people.number"), i18n.M("menu.status")).Columns
+	for i, name := range []string{"name", "email", "role", "number"} {
+		r.MakeSortable(&columns[i], "after", name)
+		columns[i].URL = page.URL + columns[i].URL // the page is also the response to a POST to another path
+	}
 	return r.Render(ui.FormStatus(errs), page, peopleView{
+		Columns:         columns,
 		Overview:        overview,
 		UserPager:       r.PagerAt(page.URL, "after", overview.Users.Next),
 		InvitationPager: r.PagerAt(page.URL, "invitations", overview.Invitations.Next),

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 
@@ -34,16 +35,29 @@ func anchorCell(event receipts.Event) ui.Cell {
 	return ui.Cell{Tone: "none", Text: i18n.M("receipts.pending")}
 }
 
+// subjectCell names the document that an event concerns, or else the event's subject as the receipt states it.
+func subjectCell(event receipts.Event) ui.Cell {
+	facts := map[string]string{}
+	for _, fact := range event.Facts() {
+		facts[fact.Name] = fact.Value
+	}
+	return ui.Cell{
+		Text:   i18n.Raw(cmp.Or(facts["invoice"], facts["request"], facts["order"], facts["subject"])),
+		Detail: i18n.Raw(cmp.Or(facts["total"], facts["amount"])),
+	}
+}
+
 func (p receiptPages) listReceipts(r *ui.Request) error {
 	events, err := p.Receipts.List(r.Context(), r.Principal, r.FormValue("after"))
 	if err != nil {
 		return err
 	}
 	list := ui.NewTable(r.Pager("after", events.Next),
-		i18n.M("activity.action"), i18n.M("activity.time"), i18n.M("column.state"))
+		i18n.M("activity.action"), i18n.M("receipts.concerns"), i18n.M("activity.time"), i18n.M("column.state"))
 	for _, event := range events.Items {
 		list.Rows = append(list.Rows, []ui.Cell{
-			{Text: actionLabel(event), URL: receipts.Path(event.ID)}, {Text: i18n.Value(event.At)}, anchorCell(event),
+			{Text: actionLabel(event), URL: receipts.Path(event.ID)}, subjectCell(event),
+			{Text: i18n.Value(event.At)}, anchorCell(event),
 		})
 	}
 	return r.Render(http.StatusOK, r.Page("event-receipts", "billing", i18n.M("receipts.all")), list)

@@ -25,6 +25,8 @@ type Area struct {
 
 	// OrdersOf returns a vehicle's repair orders, and nothing if the user may not see them. The workshop area sets it.
 	OrdersOf func(r *ui.Request, vin string) (VehicleOrders, error)
+	// CustomerPanels add to a customer's page. Higher areas append to the list.
+	CustomerPanels []func(r *ui.Request, customer int64) (CustomerPanel, error)
 }
 
 // New builds the services.

@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/media"
 )
 
@@ -72,7 +73,7 @@ func (p clientPages) list(r *ui.Request) (err error) {
 type clientView struct {
 	clientaccounts.Client
 	Key      auth.Setup
-	Vehicles []string
+	Vehicles []vehicles.Summary
 	Pager    ui.Pager
 	Forms    []form.View
 }
@@ -94,7 +95,14 @@ func (p clientPages) renderClient(r *ui.Request, errs form.Errors) (err error) {
 	if err != nil {
 		return err
 	}
-	view.Vehicles, view.Pager = assigned.Items, r.Pager("after", assigned.Next)
+	for _, vin := range assigned.Items {
+		vehicle, err := p.Vehicles.Identify(ctx, r.Principal, vin)
+		if err != nil {
+			return err
+		}
+		view.Vehicles = append(view.Vehicles, vehicle)
+	}
+	view.Pager = r.Pager("after", assigned.Next)
 	if view.Key, err = p.PortalAuth.PortalKey(ctx); err != nil {
 		return err
 	}

@@ -103,6 +103,15 @@ func (p customerPages) add(r *ui.Request) error {
 	return afterEdit(r, err, customerPath(id), func(errs form.Errors) error { return p.renderList(r, errs) })
 }
 
+// CustomerPanel is another area's card on a customer's page. It is hidden if its table has no rows.
+type CustomerPanel struct {
+	Title, Summary i18n.Message
+	Table          ui.Table
+}
+
+// PanelRows is the number of rows in a CustomerPanel.
+const PanelRows = 5
+
 func (p customerPages) show(r *ui.Request) error { return p.renderCustomer(r, nil) }
 
 func (p customerPages) renderCustomer(r *ui.Request, errs form.Errors) error {
@@ -114,12 +123,25 @@ func (p customerPages) renderCustomer(r *ui.Request, errs form.Errors) error {
 	if err != nil {
 		return err
 	}
+	for i := range owned.Items {
+		owned.Items[i].Customer = "" // the heading names the customer
+	}
 	view := struct {
 		customers.Customer
+		Panels              []CustomerPanel
 		Vehicles            ui.List[vehicles.Summary]
 		Forms               []form.View
 		HasPortal, Invoices bool
 	}{Customer: customer, HasPortal: p.PortalURL != nil, Invoices: r.HostIs("DLR", "MFR"), Vehicles: ui.NewList(r, "after", owned)}
+	for _, source := range p.CustomerPanels {
+		panel, err := source(r, customer.ID)
+		if err != nil {
+			return err
+		}
+		if len(panel.Table.Rows) > 0 {
+			view.Panels = append(view.Panels, panel)
+		}
+	}
 	path := customerPath(customer.ID)
 	if r.Principal.Can(authz.EditCustomers) {
 		view.Forms = append(view.Forms,

@@ -163,8 +163,9 @@ func Recalls(a *Area) platform.Feature {
 				Position: 40, Section: "recalls", Icon: "calendar",
 				Label: i18n.M("menu.recalls"), URL: "/recalls", Permission: authz.ViewReports, Kinds: []string{"MFR"},
 			}},
-			Routes: recallPages{a}.routes(),
-			Boards: []ui.BoardSource{a.recallBoard},
+			Routes:  recallPages{a}.routes(),
+			Boards:  []ui.BoardSource{a.recallBoard},
+			Finders: []ui.Finder{a.recallFinder()},
 		},
 		Data: privacy.Data{Impersonal: []string{"campaigns", "recall_notices"}},
 	}

@@ -53,7 +53,7 @@ var importForm = form.Spec{
 		[]form.Field{
 			{Name: "sheet", Kind: form.Text, Label: i18n.M("import.sheet"), Inline: true},
 			{Name: "vin", Kind: form.Text, Label: i18n.M("import.vin")},
-			{Name: "map", Kind: form.TextArea, Label: i18n.M("import.map"), Help: i18n.Raw(
+			{Name: "map", Kind: form.TextArea, Label: i18n.M("import.map"), Help: i18n.M("import.map.help", "example",
 				"order_no=Order, service_type=repair, work_type=Group, pay=customer, cost=Total, currency=EUR")},
 		},
 	),

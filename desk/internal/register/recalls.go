@@ -8,6 +8,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/recalls"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
@@ -42,6 +44,20 @@ func campaignTable(r *ui.Request, service *recalls.Service) (ui.Table, error) {
 		})
 	}
 	return table, err
+}
+
+// recallFinder finds the host's own recalls by their number.
+func (a *Area) recallFinder() ui.Finder {
+	find := func(r *ui.Request, query, after string) (store.Page[ui.Hit], error) {
+		found, err := a.Recalls.Search(r.Context(), r.Principal, query, after)
+		return ui.Hits(found, func(s recalls.Summary) ui.Hit {
+			return ui.Hit{
+				Text: i18n.M("recall.title", "number", s.Number), Detail: i18n.Raw(s.Component), URL: "/recalls/" + s.Number,
+				Status: ui.Cell{Tone: "info", Text: recallProgress(s)}, Exact: search.Same(query, s.Number),
+			}
+		}), err
+	}
+	return ui.Finder{Position: 80, Name: "recalls", Title: i18n.M("menu.recalls"), Permission: authz.ViewReports, Find: find}
 }
 
 var noticeForm = form.Spec{
@@ -127,9 +143,14 @@ func (p recallPages) show(r *ui.Request) error {
 		List: ui.Table{Columns: ui.Columns("vehicle", "state"), Pager: r.Pager("after", vins.Next)},
 	}
 	for _, vin := range vins.Items {
+		vehicle, err := p.Vehicles.Identify(r.Context(), r.Principal, vin)
+		if err != nil {
+			return err
+		}
+		vehicle.Known = true // its page fetches the history if the desk does not have it
 		state := c.Vehicles[vin].State
 		view.List.Rows = append(view.List.Rows, []ui.Cell{
-			{Text: i18n.Raw(vin), URL: vehicles.Path(vin)},
+			VehicleCell(vehicle),
 			{Text: vehicles.CodeLabel("recall.state", state), Tone: recallTones[state]},
 		})
 	}

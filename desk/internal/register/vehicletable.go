@@ -35,6 +35,18 @@ func VehicleCells(r *ui.Request, v vehicles.Summary) []ui.Cell {
 	return cells
 }
 
+// VehicleCell identifies a vehicle in a single cell. It links to the vehicle's page if Identify found one.
+func VehicleCell(v vehicles.Summary) ui.Cell {
+	cell := ui.Cell{Plate: v.Plate, Text: i18n.Raw(v.Title())}
+	if v.Name != "" {
+		cell.Detail = i18n.Raw(v.VIN)
+	}
+	if v.Known {
+		cell.URL = vehicles.Path(v.VIN)
+	}
+	return cell
+}
+
 // vehicleTable returns a table of vehicles. Its pagination links use the query parameter "after".
 func vehicleTable(r *ui.Request, page store.Page[vehicles.Summary], sortable bool) ui.Table {
 	names := VehicleColumns(r, "reading")

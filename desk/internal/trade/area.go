@@ -33,6 +33,7 @@ func New(below *cases.Area) *Area {
 		DB: a.DB, Billing: a.Billing, Vehicles: orders.Histories{Source: a.Model, Log: a.Log},
 		Notify: a.Notify.Post, WorkingDays: a.Log.WorkingDays, Fit: orders.FitInto(a.Visits),
 	}
+	a.CustomerPanels = append(a.CustomerPanels, a.customerInvoices)
 	a.Model.Observe(orders.ObserveWear)
 	return a
 }

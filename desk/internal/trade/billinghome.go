@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
@@ -41,6 +42,24 @@ func (p billingPages) finder(permission authz.Permission) ui.Finder {
 		}), err
 	}
 	return ui.Finder{Position: 40, Name: "invoices", Title: i18n.M("billing.invoices"), Permission: permission, Find: find}
+}
+
+// customerInvoices lists a customer's latest invoices, with the balance of the account.
+func (a *Area) customerInvoices(r *ui.Request, customer int64) (panel register.CustomerPanel, err error) {
+	if !r.Principal.Can(authz.ManageBilling) {
+		return panel, nil
+	}
+	latest, err := a.Billing.Latest(r.Context(), r.Principal, customer, register.PanelRows)
+	if err != nil || len(latest.Items) == 0 {
+		return panel, err
+	}
+	statement, err := a.Billing.Statement(r.Context(), r.Principal, customer, "")
+	panel.Title, panel.Summary = i18n.M("billing.latest"), i18n.M("billing.balance.amount", "amount", statement.Balance)
+	panel.Table = ui.NewTable(ui.Pager{}, label("document"), label("state"), i18n.M("billing.latest.total"))
+	for _, d := range latest.Items {
+		addRow(&panel.Table, link(d.Title(), d.Path()), billingPages{a}.statusCell(d), ui.MoneyCell(d.Total()))
+	}
+	return panel, err
 }
 
 // InvoiceTodos has one item for all overdue invoices, because they are chased or paid together.

@@ -39,6 +39,7 @@ func (p shopPages) cart(r *ui.Request, v *view) error {
 	}
 	v.Title = label("cart")
 	contents := cartContents(cart)
+	contents.Table.Empty = r.Printer.Text(label("cart.none"))
 	contents.Forms = append(contents.Forms,
 		foldedForm("add", required("number", form.Text), quantityField(), vehiclesField()))
 	var saved []form.Option

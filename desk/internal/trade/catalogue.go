@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -11,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -175,13 +177,17 @@ func (p shopPages) proposals(r *ui.Request, v *view) error {
 	list := newTable("vehicle", "part", "order")
 	for _, proposal := range found.Items {
 		query := url.Values{"vin": {proposal.VIN}, "wear": {string(proposal.Wear)}}
-		addRow(&list,
-			ui.Cell{Text: i18n.Raw(proposal.VIN), Detail: i18n.Raw(proposal.Vehicle)},
+		vehicle, err := p.Vehicles.Identify(r.Context(), r.Principal, proposal.VIN)
+		if err != nil {
+			return err
+		}
+		vehicle.Name = cmp.Or(vehicle.Name, proposal.Vehicle)
+		addRow(&list, register.VehicleCell(vehicle),
 			ui.Cell{Tone: "warn", Text: label("wear." + string(proposal.Wear))},
 			link(label("replace"), "/parts?"+query.Encode()))
 	}
 	list.Pager = r.Pager("after", found.Next)
 	v.Title = label("proposals")
-	v.add(section{Text: label("proposals.help"), Table: list})
+	v.add(section{Text: label("proposals.help"), Table: list.Or(r.Printer.Text(label("proposals.none")))})
 	return nil
 }

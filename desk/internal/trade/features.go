@@ -52,7 +52,7 @@ func Billing(a *Area) platform.Feature {
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 60, Group: ui.GroupTrade, Section: "billing", Icon: "document",
+				Position: 60, Section: "billing", Icon: "document",
 				Label: i18n.M("menu.billing"), URL: "/billing", Permission: authz.ViewInvoices,
 			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
@@ -107,10 +107,11 @@ func Parts(a *Area) platform.Feature {
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
-				Position: 40, Group: ui.GroupTrade, Section: "parts", Icon: "parts",
+				Position: 25, Section: "parts", Icon: "parts",
 				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts,
 			}},
-			Tabs: shopTabs(), Routes: p.sharedRoutes(), Endpoints: endpoints, Finders: p.finders(),
+			Tabs:   shopTabs(ui.MenuItem{Label: label("warranty"), URL: "/parts/warranty", Permission: parts.ViewParts}),
+			Routes: p.sharedRoutes(), Endpoints: endpoints, Finders: p.finders(),
 		},
 		Data: privacy.Data{
 			Impersonal: []string{

@@ -31,12 +31,15 @@ func (p shopPages) warranty(r *ui.Request, v *view) error {
 }
 
 func (p shopPages) addOrders(r *ui.Request, v *view, f orders.Filter) error {
-	f.After = r.FormValue("after")
+	f.Sort, f.After = r.Sort("after"), r.FormValue("after")
 	found, err := p.Orders.List(r.Context(), r.Principal, f)
 	if err != nil {
 		return err
 	}
 	list := newTable("order", "reference", "date", "state", "total")
+	for column, name := range map[int]string{1: "reference", 2: "date", 3: "state"} {
+		r.MakeSortable(&list.Columns[column], "after", name)
+	}
 	for _, o := range found.Items {
 		state := stateBadge(o.State)
 		if slices.ContainsFunc(o.Lines, func(l orders.Line) bool { return l.BackOrdered() > 0 }) {
@@ -56,6 +59,14 @@ func stateBadge(state orders.State) ui.Cell {
 		orders.AwaitingApproval: "warn", orders.WarrantyReview: "warn", orders.Delivered: "good", orders.Cancelled: "none",
 	}
 	return ui.Cell{Tone: cmp.Or(tones[state], "info"), Text: state.Label()}
+}
+
+// orderValue returns an order's total, or the reason why it is free of charge.
+func orderValue(o *orders.Order) i18n.Message {
+	if o.Warranty && o.Total().Hundredths == 0 {
+		return label("free_under_warranty")
+	}
+	return i18n.Value(o.Total())
 }
 
 // summarise adds the terms and lines of a real or test order.
@@ -94,7 +105,9 @@ func progress(l orders.Line) i18n.Message {
 	}
 	add(orders.Shipped.Label(), l.Shipped)
 	for _, reservation := range l.Reservations {
-		add(i18n.M("parts.from_warehouse", "name", reservation.Name), reservation.Quantity)
+		if reservation.Quantity > 0 {
+			shares = append(shares, i18n.M("parts.reserved_in", "name", reservation.Name, "quantity", reservation.Quantity))
+		}
 	}
 	add(label("back_order"), l.BackOrdered())
 	add(orders.Cancelled.Label(), l.Cancelled)
@@ -112,9 +125,8 @@ func (p shopPages) order(r *ui.Request, v *view) error {
 	}
 	v.Title = i18n.M("parts.order_title", "number", o.Number())
 	v.Status, v.Subtitle = stateBadge(o.State), buyerName(r, o.Client, o.ClientName)
+	actions := section{Forms: promoteNextStep(v, orderForms(r.Principal, o))}
 	summarise(v, o)
-
-	actions := section{Forms: orderForms(r.Principal, o)}
 	if o.Claim != "" && r.Principal.Can(authz.ViewCases) {
 		actions.Links = append(actions.Links, link(label("claim"), "/cases/"+url.PathEscape(o.Lines[0].VIN)+"/"+o.Claim))
 	}
@@ -127,10 +139,35 @@ func (p shopPages) order(r *ui.Request, v *view) error {
 	}
 	events := history(r.Principal, o.Client, o.Events)
 	if o.Client != 0 {
-		events.Links = []ui.Cell{link(label("response"), orders.Path(o.ID)+"/ubl")}
+		events.Download = new(link(label("response"), orders.Path(o.ID)+"/ubl"))
 	}
 	v.add(events)
 	return nil
+}
+
+// promoteNextStep puts the form that advances an order at the top of its page, and returns the other forms.
+func promoteNextStep(v *view, forms []*form.View) []*form.View {
+	if len(forms) == 0 {
+		return nil
+	}
+	next, others := forms[0], forms[1:] // orders.Actions lists the steps in the order in which they are taken
+	switch orders.Action(next.Name) {
+	case orders.Approve:
+		v.Buttons = []*form.View{next}
+		if i := slices.IndexFunc(others, func(f *form.View) bool { return f.Name == string(orders.Cancel) }); i >= 0 {
+			others[i].Submit = label("do.decline")
+			v.Buttons = append(v.Buttons, others[i])
+			others = slices.Delete(others, i, i+1)
+		}
+	case orders.Fit:
+		v.Buttons = []*form.View{next}
+	case orders.Ship, orders.Deliver:
+		v.add(section{Title: next.Title, Forms: []*form.View{next}})
+		next.Title = i18n.Message{}
+	default:
+		return forms
+	}
+	return others
 }
 
 func shipmentName(index int) i18n.Message { return i18n.M("parts.shipment_title", "number", index+1) }
@@ -173,11 +210,7 @@ func orderForms(by authz.Principal, o *orders.Order) (forms []*form.View) {
 		if o.Allows(by, action) != nil {
 			continue
 		}
-		f := foldedForm(string(action), append(actionFields(o, action), hidden("revision", o.Revision))...)
-		if action == orders.Approve {
-			f.Title = i18n.Message{}
-		}
-		forms = append(forms, f)
+		forms = append(forms, foldedForm(string(action), append(actionFields(o, action), hidden("revision", o.Revision))...))
 	}
 	if !by.Can(parts.OrderParts) {
 		return forms
@@ -198,7 +231,7 @@ func actionFields(o *orders.Order, action orders.Action) (fields []form.Field) {
 	switch action {
 	case orders.Ship:
 		for i, l := range o.Lines {
-			fields = append(fields, lineQuantityField(i, l.Number, l.VIN, l.Reserved()))
+			fields = append(fields, lineQuantityField(i, l.Number+" · "+l.Name, l.VIN, l.Reserved()))
 		}
 		return append(fields, optional("tracking", form.Text))
 	case orders.Deliver:

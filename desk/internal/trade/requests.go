@@ -1,12 +1,15 @@
 package trade
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
@@ -25,11 +28,13 @@ func requestTitle(request *orders.Request) i18n.Message {
 
 func (p shopPages) requestList(r *ui.Request, v *view) error {
 	v.Title = label("requests")
+	intro := section{Text: label("requests.help")}
 	if r.Principal.Can(parts.OrderParts) {
 		special := foldedForm("special",
 			required("description", form.TextArea), quantityField(), optional("vin", form.Text), attachmentField())
-		v.add(section{Text: label("requests.help"), Forms: []*form.View{special}})
+		intro.Forms = []*form.View{special}
 	}
+	v.add(intro)
 	for _, group := range []string{"open", "finished"} {
 		found, err := p.Orders.Requests().List(r.Context(), r.Principal, group == "finished", r.FormValue(group))
 		if err != nil {
@@ -46,7 +51,9 @@ func (p shopPages) requestList(r *ui.Request, v *view) error {
 			addRow(&list, title, ui.TextCell(request.Part), ui.Cell{Tone: "none", Text: request.Stage.Label()}, due)
 		}
 		list.Pager = r.Pager(group, found.Next)
-		v.add(section{Title: label(group), Table: list})
+		if len(list.Rows) > 0 || list.Pager.First != "" {
+			v.add(section{Title: label(group), Table: list})
+		}
 	}
 	return nil
 }
@@ -75,6 +82,13 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 	}
 	v.Title = requestTitle(request)
 	v.Status, v.Subtitle = ui.Cell{Tone: "info", Text: request.Stage.Label()}, buyerName(r, request.Client, request.ClientName)
+	if request.Part != "" {
+		part, err := p.Parts.Get(r.Context(), r.Principal, request.Part)
+		if err != nil && !errors.Is(err, store.ErrNotFound) { // the part may have been withdrawn
+			return err
+		}
+		v.tile("part", i18n.Raw(cmp.Or(part.Name, request.Part)))
+	}
 	v.tile("quantity", i18n.Value(request.Quantity))
 	v.tile("due", ui.DateCell(request.Due).Text)
 	if p.overdue(request) {
@@ -84,11 +98,13 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 		Title: label("description"), Text: i18n.Raw(strings.TrimSpace(request.VIN + "\n" + request.Description)),
 	}
 	if request.Part != "" {
-		details.Links = append(details.Links, offerCell(parts.Offer{Part: parts.Part{Number: request.Part}}, request.VIN))
+		target := offerCell(parts.Offer{Part: parts.Part{Number: request.Part}}, request.VIN).URL
+		details.Links = append(details.Links, link(i18n.M("parts.show_part", "number", request.Part), target))
 	}
 	if request.Order != 0 {
 		v.tile("reason", label("reason."+request.Reason))
-		details.Links = append(details.Links, link(label("order"), orders.Path(request.Order)))
+		order := orders.Order{ID: request.Order}
+		details.Links = append(details.Links, link(i18n.M("parts.show_order", "number", order.Number()), orders.Path(order.ID)))
 	}
 	if request.File != "" {
 		details.Links = append(details.Links, link(label("attachment"), orders.RequestPath(request.ID)+"/file"))
@@ -98,7 +114,12 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 		v.add(section{Title: label("reply"), Text: i18n.Raw(request.Reply)})
 	}
 	if next := request.Next(r.Principal); next != nil {
-		f := foldedForm("advance", choice("state", options("stage.", next...)))
+		f := openForm("advance", form.Field{
+			Name: "state", Kind: form.Radio, Label: label("new_state"), Options: options("stage.", next...), Required: true,
+		})
+		if !r.Principal.Can(parts.SupplyParts) { // a buyer can only withdraw, which is rare
+			f.Title = f.Submit
+		}
 		if slices.Contains(next, orders.Available) {
 			f.Fields = append(f.Fields, withHelp(optional("number", form.Text)))
 		}

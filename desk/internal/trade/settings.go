@@ -20,27 +20,23 @@ const (
 )
 
 // Dashboard is the data of the "shop-dashboard" template.
-type Dashboard struct{ Areas, Shortcuts []ui.Cell }
+type Dashboard struct {
+	Company   bool // false for a private owner, who has no shortcuts
+	Shortcuts []ui.Cell
+}
 
-// Dashboard returns the top of the portal's home page. It is empty for a private owner.
+// Dashboard returns the pages that the user has pinned to the portal's home page.
 func (a *Area) Dashboard(r *ui.Request) (Dashboard, error) {
 	if !r.Principal.Can(parts.ViewParts) {
 		return Dashboard{}, nil
 	}
-	d := Dashboard{Areas: []ui.Cell{
-		link(label("orders"), "/parts/orders"),
-		link(label("warehouse"), "/parts"),
-		link(label("warranty"), "/parts/warranty"),
-		link(label("reports"), "/fleet"),
-		link(label("settings"), settingsPath),
-	}}
+	d := Dashboard{Company: true}
 	offered, err := a.Orders.Shortcuts(r.Context(), r.Principal)
 	for _, shortcut := range offered {
 		if shortcut.Pinned {
 			d.Shortcuts = append(d.Shortcuts, link(shortcut.Label(), shortcut.URL))
 		}
 	}
-	d.Shortcuts = append(d.Shortcuts, link(label("do.pin"), settingsPath+"#pin"))
 	return d, err
 }
 
@@ -88,7 +84,7 @@ func limits(by authz.Principal, settings orders.Settings) section {
 	s := section{Title: label("limit"), Text: label("limits.help"), Table: newTable("role", "limit")}
 	var roles []form.Option
 	for _, role := range authz.CompanyRoles {
-		cell := ui.Cell{Text: label("no_limit")}
+		cell := ui.Cell{Text: label("no_limit"), Numeric: true}
 		if limit, ok := settings.Limits[role]; ok {
 			cell = ui.MoneyCell(scalar.Amount{Hundredths: limit, Currency: settings.Currency})
 		}

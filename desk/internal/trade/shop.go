@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -55,7 +56,8 @@ func (p shopPages) staffRoutes() []ui.Route {
 	}
 }
 
-func shopTabs() []ui.MenuItem {
+// shopTabs returns the tabs of both sites, with any further tabs after the orders.
+func shopTabs(further ...ui.MenuItem) []ui.MenuItem {
 	tabs := []ui.MenuItem{
 		{Label: label("catalogue"), URL: "/parts", Permission: parts.ViewParts},
 		{Label: label("cart"), URL: cartPath, Permission: parts.OrderParts},
@@ -66,6 +68,7 @@ func shopTabs() []ui.MenuItem {
 		{Label: label("pricing"), URL: "/parts/pricing", Permission: parts.PriceParts},
 		{Label: label("settings"), URL: settingsPath, Permission: parts.ViewParts},
 	}
+	tabs = slices.Insert(tabs, 3, further...)
 	for i := range tabs {
 		tabs[i].Section = "parts"
 	}
@@ -77,17 +80,20 @@ type view struct {
 	Title    i18n.Message
 	Subtitle i18n.Message
 	Status   ui.Cell
+	Buttons  []*form.View // forms without visible fields, beside the title; the first is the primary action
 	Notices  []form.Fact
 	Tiles    []ui.Cell
 	Filter   *form.View
 	Sections []section
 }
 
-// section is part of a page. All fields are optional. A form with a title is shown collapsed.
+// section is part of a page. All fields are optional. A form with a title is shown collapsed, and a table without
+// rows is replaced by its Empty text.
 type section struct {
 	Title, Text i18n.Message
 	Table       ui.Table
 	Links       []ui.Cell
+	Download    *ui.Cell // a link that few readers need
 	Forms       []*form.View
 }
 

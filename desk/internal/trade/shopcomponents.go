@@ -114,9 +114,9 @@ func warehouseOptions(settings orders.Settings) (all []form.Option) {
 
 func quantityField() form.Field { return withValue(required("quantity", form.Text), "1") }
 
-func lineQuantityField(index int, number, vin string, quantity int64) form.Field {
+func lineQuantityField(index int, part, vin string, quantity int64) form.Field {
 	return form.Field{
-		Name: orders.QuantityField(index), Kind: form.Text, Label: i18n.Raw(number), Help: i18n.Raw(vin),
+		Name: orders.QuantityField(index), Kind: form.Text, Label: i18n.Raw(part), Help: i18n.Raw(vin),
 		Value: fmt.Sprint(quantity), Inline: true,
 	}
 }

@@ -22,7 +22,7 @@ func (a *Area) PartsOrderTodos(r *ui.Request) (ui.Todos, error) {
 	return ui.FirstTodos(page, ui.Link{Label: label("purchases"), URL: "/parts/orders"}, func(o *orders.Order) ui.Todo {
 		todo := ui.Todo{
 			Text: i18n.M("parts.todo.ship", "number", o.Number()), URL: orders.Path(o.ID),
-			Detail: i18n.Join(buyerName(r, o.Client, o.ClientName), i18n.Value(o.Total())),
+			Detail: i18n.Join(buyerName(r, o.Client, o.ClientName), orderValue(o)),
 		}
 		if o.State.Undecided() {
 			todo.Tone, todo.Text, todo.Action = "warn", i18n.M("parts.todo.approve", "number", o.Number()), i18n.M("todo.review")
@@ -64,18 +64,29 @@ func (p shopPages) finders() []ui.Finder {
 // documentNumber matches the normalised number of an order (P-12) or a request (R-3), or only its digits.
 var documentNumber = regexp.MustCompile(`^([pr]?)(\d{1,15})$`)
 
-func (p shopPages) findOrder(r *ui.Request, query, _ string) (found store.Page[ui.Hit], err error) {
-	match := documentNumber.FindStringSubmatch(search.Normalise(query))
-	if match == nil {
+func orderHit(r *ui.Request, o *orders.Order, exact bool) ui.Hit {
+	return ui.Hit{
+		Text: i18n.M("parts.order_title", "number", o.Number()), Status: stateBadge(o.State), URL: orders.Path(o.ID),
+		Detail: i18n.Join(buyerName(r, o.Client, o.ClientName), i18n.Raw(o.Reference), orderValue(o)), Exact: exact,
+	}
+}
+
+// findOrder searches by the number of an order or request, and by the buyer's whole reference.
+func (p shopPages) findOrder(r *ui.Request, query, after string) (found store.Page[ui.Hit], err error) {
+	if search.Normalise(query) == "" {
 		return found, nil
+	}
+	referenced, err := p.Orders.List(r.Context(), r.Principal, orders.Filter{Reference: query, After: after})
+	found = ui.Hits(referenced, func(o *orders.Order) ui.Hit { return orderHit(r, o, false) })
+	match := documentNumber.FindStringSubmatch(search.Normalise(query))
+	if err != nil || match == nil || after != "" {
+		return found, err
 	}
 	prefix, id := match[1], ui.WholeNumber(match[2])
 	if prefix != "r" {
 		if o, err := p.Orders.Get(r.Context(), r.Principal, id); err == nil {
-			found.Items = append(found.Items, ui.Hit{
-				Text: i18n.M("parts.order_title", "number", o.Number()), Status: stateBadge(o.State), URL: orders.Path(id),
-				Detail: i18n.Join(buyerName(r, o.Client, o.ClientName), i18n.Value(o.Total())), Exact: prefix != "",
-			})
+			found.Items = slices.DeleteFunc(found.Items, func(hit ui.Hit) bool { return hit.URL == orders.Path(id) })
+			found.Items = slices.Insert(found.Items, 0, orderHit(r, o, prefix != ""))
 		} else if !errors.Is(err, store.ErrNotFound) {
 			return found, err
 		}

@@ -76,7 +76,30 @@ func (p shopPages) warehouses(r *ui.Request, v *view) error {
 		foldedForm("warehouse", required("name", form.Text), required("days", form.Text)),
 		foldedForm("book", bookingKind(), tableField(orders.StockLayout)),
 	}})
-	return nil
+	return p.addStock(r, v, settings.Warehouses)
+}
+
+// addStock lists the parts that are in stock, with a column for each warehouse.
+func (p shopPages) addStock(r *ui.Request, v *view, warehouses []parts.Warehouse) error {
+	found, err := p.Parts.Search(r.Context(), r.Principal, parts.Query{Available: true, After: r.FormValue("after")})
+	list := newTable("part")
+	for _, w := range warehouses {
+		list.Columns = append(list.Columns, ui.Column{Label: i18n.Raw(w.Name)})
+	}
+	for _, offer := range found.Items {
+		available := map[string]int64{}
+		for _, level := range offer.Stock {
+			available[level.Name] = level.Available()
+		}
+		row := []ui.Cell{partCell(offer.Number, offer.Name)}
+		for _, w := range warehouses {
+			row = append(row, ui.NumberCell(available[w.Name]))
+		}
+		addRow(&list, row...)
+	}
+	list.Pager = r.Pager("after", found.Next)
+	v.add(section{Title: label("stock.available"), Table: list.Or(r.Printer.Text(label("stock.none")))})
+	return err
 }
 
 func (p shopPages) postWarehouses(r *ui.Request, in input) error {
@@ -107,7 +130,9 @@ func (p shopPages) pricing(r *ui.Request, v *view) error {
 	upload.Footnote = i18n.M("parts.import.help", "columns", parts.CatalogueLayout.Optional)
 	v.Title = label("pricing")
 	v.add(section{Title: label("catalogue"), Forms: []*form.View{upload}})
-	v.add(section{Table: list})
+	if len(list.Rows) > 0 {
+		v.add(section{Table: list})
+	}
 	return p.addContracts(r, v)
 }
 
@@ -135,7 +160,9 @@ func (p shopPages) addContracts(r *ui.Request, v *view) error {
 		s.Forms = []*form.View{foldedForm("discount",
 			choice("client", companies), withHelp(optional("group", form.Text)), withHelp(required("discount", form.Money)))}
 	}
-	v.add(s)
+	if companies != nil || s.Table.Pager.First != "" {
+		v.add(s)
+	}
 	return nil
 }
 

@@ -24,6 +24,7 @@ func New(below *register.Area) *Area {
 	}
 	a.Visits.HandleJobs(a.Jobs)
 	a.OrdersOf = a.vehicleOrders
+	a.CustomerPanels = append(a.CustomerPanels, a.customerOrders)
 	return a
 }
 

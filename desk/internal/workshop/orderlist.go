@@ -4,11 +4,13 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
@@ -19,6 +21,11 @@ const finishedFilter = "finished"
 // list shows the current orders, or the finished ones.
 func (p visitPages) list(r *ui.Request) (err error) {
 	chosen, filter := r.FormValue("stage"), visits.ListFilter{Sort: r.Sort("open"), After: r.FormValue("open")}
+	if filter.Text = strings.TrimSpace(r.FormValue("q")); filter.Text != "" {
+		if filter.Vehicles, err = p.Vehicles.MatchingVINs(r.Context(), r.Principal, filter.Text); err != nil {
+			return err
+		}
+	}
 	options := []form.Option{{Label: i18n.M("orders.current")}}
 	for _, l := range lanes {
 		if options = append(options, form.Option{Value: l.name, Label: l.label()}); l.name == chosen {
@@ -32,7 +39,7 @@ func (p visitPages) list(r *ui.Request) (err error) {
 	var orders store.Page[visits.Row]
 	if chosen == finishedFilter {
 		table.Columns = ui.Columns(names...)
-		orders, err = p.Visits.Finished(r.Context(), r.Principal, filter.After)
+		orders, err = p.Visits.Finished(r.Context(), r.Principal, filter)
 	} else {
 		orders, err = p.Visits.InWorkshop(r.Context(), r.Principal, filter)
 	}
@@ -51,12 +58,30 @@ func (p visitPages) list(r *ui.Request) (err error) {
 			stageBadge(order.Stage), due,
 		})
 	}
+	text := form.Field{Name: "q", Kind: form.Search, Label: i18n.M("orders.filter"), Value: filter.Text}
 	stage := form.Field{Name: "stage", Kind: form.Select, Label: i18n.M("column.state"), Value: chosen, Options: options}
 	view := struct {
 		Filters form.View
 		Orders  ui.Table
-	}{form.View{Spec: form.Spec{Name: "filter", Fields: []form.Field{stage}}}, table}
+	}{form.View{Spec: form.Spec{Name: "filter", Fields: []form.Field{text, stage}}}, table}
 	return r.Render(http.StatusOK, r.Page("orders", "orders", i18n.M("orders.title")), view)
+}
+
+// customerOrders lists a customer's latest orders.
+func (a *Area) customerOrders(r *ui.Request, customer int64) (register.CustomerPanel, error) {
+	if !r.Principal.Can(authz.EnterVisits) {
+		return register.CustomerPanel{}, nil
+	}
+	orders, err := a.Visits.LatestOfCustomer(r.Context(), r.Principal, customer, register.PanelRows)
+	panel := register.CustomerPanel{Title: i18n.M("orders.latest")}
+	panel.Table.Columns = ui.Columns("order", "vehicle", "state")
+	for _, order := range orders.Items {
+		panel.Table.Rows = append(panel.Table.Rows, []ui.Cell{
+			{Text: orderTitle(order), Detail: i18n.Raw(excerpt(order.Work)), URL: order.Path()},
+			{Plate: order.Plate, Text: i18n.Raw(order.Title()), URL: vehicles.Path(order.Vehicle)}, stageBadge(order.Stage),
+		})
+	}
+	return panel, err
 }
 
 func orderTitle(order visits.Row) i18n.Message {

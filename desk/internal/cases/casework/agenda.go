@@ -2,6 +2,8 @@ package casework
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
@@ -26,8 +28,10 @@ type Item struct {
 	Kind    string // as in cases.Status
 	Vehicle string // make and model; may be empty
 	VIN     string
-	Opener  string      // legal name of the member that opened the case
-	Facts   []form.Fact // only for cases that await the user
+	Opener  string       // legal name of the member that opened the case
+	Own     bool         // the host member opened the case
+	Subject i18n.Message // the order number and the matter, as far as the case states them
+	Facts   []form.Fact  // only for cases that await the user
 
 	State           i18n.Message
 	Plate, Customer string // empty unless the user may see customers
@@ -80,8 +84,9 @@ func (s *Service) items(
 		item := Item{
 			NextStep: s.nextStep(ctx, p, p.turn(by, actor)),
 			URL:      CasePath(c.VIN, c.Status.Case), Kind: c.Status.Kind, Vehicle: c.VehicleName, VIN: c.VIN,
-			Opener: s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
-			State:  vehicles.CodeLabel("case.state", c.Status.State), Plate: c.Plate, Customer: c.Customer,
+			Opener:  s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
+			Subject: subject(&c.Status), Own: actor != nil && c.Status.By.Member == actor.Member,
+			State: vehicles.CodeLabel("case.state", c.Status.State), Plate: c.Plate, Customer: c.Customer,
 		}
 		if item.NextStep == nil { // the appeal window has just expired, which closed the case
 			continue
@@ -96,6 +101,40 @@ func (s *Service) items(
 	}
 	return items
 }
+
+func subject(c *cases.Status) (text i18n.Message) {
+	if c.Order != "" {
+		text = i18n.M("agenda.order", "number", c.Order)
+	}
+	if c.Kind == "dispute" && c.Says != "" { // its Matter is the requested remedy, which can be long
+		return i18n.Join(text, vehicles.CodeLabel("dispute.ground", c.Says))
+	}
+	if c.Kind == "warranty" && c.Matter != "" { // its Matter lists component codes; other text is left as it is
+		codes := strings.Split(c.Matter, ", ")
+		for i, code := range codes {
+			codes[i] = strings.ReplaceAll(code, " ", "_")
+		}
+		return i18n.Join(text, i18n.Value(vehicles.CodeLabels("component", slices.Compact(codes))))
+	}
+	return i18n.Join(text, i18n.Raw(c.Matter))
+}
+
+// Warnings returns the facts that need attention.
+func (i Item) Warnings() []form.Fact {
+	return slices.DeleteFunc(slices.Clone(i.Facts), func(f form.Fact) bool { return !isWarning(f) })
+}
+
+// Checks returns the other facts as one line.
+func (i Item) Checks() (line i18n.Message) {
+	for _, fact := range i.Facts {
+		if !isWarning(fact) {
+			line = i18n.Join(line, fact.Text)
+		}
+	}
+	return line
+}
+
+func isWarning(f form.Fact) bool { return f.Tone == "warn" || f.Tone == "bad" }
 
 // Closed returns a page of the cases that have ended, most recently opened first.
 func (s *Service) Closed(ctx context.Context, by authz.Principal, after string) (store.Page[readmodel.ListedCase], error) {

@@ -84,7 +84,7 @@ func loadTicket(tx *store.Tx, by authz.Principal, id int64) (Ticket, error) {
 // Tickets returns a page of the user's tickets, newest first. If onlyOpen is set, it returns only open tickets,
 // sorted by deadline.
 func (s *Service) Tickets(
-	ctx context.Context, by authz.Principal, onlyOpen bool, after string,
+	ctx context.Context, by authz.Principal, onlyOpen bool, sort store.Sort, after string,
 ) (store.Page[Ticket], error) {
 	if !mayAccess(by, by.Client) {
 		return store.Page[Ticket]{}, authz.ErrForbidden
@@ -98,10 +98,18 @@ func (s *Service) Tickets(
 	if by.Client != 0 {
 		query.Where, query.Args = query.Where+" AND customer = ?", []any{by.Client}
 	}
+	if onlyOpen || by.Client != 0 { // the list of all clients' tickets is too long to sort
+		query = query.Sorted(sort, map[string]string{
+			"subject": "subject COLLATE NOCASE", "priority": priorityRank(), "state": "format('%s %020d', state, due_at)",
+		})
+	}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Ticket], error) {
 		return store.List(tx, scanTicket, query)
 	})
 }
+
+// priorityRank returns an SQL expression that sorts tickets in the order of Priorities.
+func priorityRank() string { return fmt.Sprintf("instr('%v', priority)", Priorities) }
 
 // Message is one contribution to a ticket.
 type Message struct {

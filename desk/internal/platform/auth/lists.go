@@ -58,12 +58,21 @@ func (a Admin) User(ctx context.Context, account int64) (managed ManagedUser, er
 }
 
 // Overview lists accounts and invitations after the given cursors.
-func (a Admin) Overview(ctx context.Context, afterUser, afterInvitation string) (overview Overview, err error) {
+func (a Admin) Overview(ctx context.Context, afterUser, afterInvitation string) (Overview, error) {
+	return a.SortedOverview(ctx, store.Sort{}, afterUser, afterInvitation)
+}
+
+// SortedOverview is like Overview, but can sort the users by "name", "email", "role" or "number".
+func (a Admin) SortedOverview(
+	ctx context.Context, sort store.Sort, afterUser, afterInvitation string,
+) (overview Overview, err error) {
 	err = a.view(ctx, func(tx *store.Tx, host *client.MemberAnswer) error {
 		users, err := store.List(tx, scanUser, store.Query{
 			Select: userColumns, From: "accounts", Key: []string{"id"}, After: afterUser,
 			Where: "closed = 0 AND client = ? AND role <> ?", Args: []any{a.client, authz.PortalKey},
-		})
+		}.Sorted(sort, map[string]string{
+			"name": "name COLLATE NOCASE", "email": "coalesce(email, '')", "role": "role", "number": "id",
+		}))
 		if err != nil {
 			return err
 		}

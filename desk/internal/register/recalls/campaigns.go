@@ -161,6 +161,20 @@ func (s *Service) List(ctx context.Context, by authz.Principal, after string) (s
 	})
 }
 
+// Search returns a page of the host's own campaigns whose number starts with a text, in any case.
+func (s *Service) Search(ctx context.Context, by authz.Principal, text, after string) (store.Page[Summary], error) {
+	text = strings.ToUpper(strings.Join(strings.Fields(text), "-"))
+	if err := by.Require(authz.ViewReports); err != nil || text == "" {
+		return store.Page[Summary]{}, err
+	}
+	return store.Read(ctx, s.db, func(tx *store.Tx) (store.Page[Summary], error) {
+		return store.List(tx, scanJSON[Summary], store.Query{
+			Select: "summary", From: "campaigns", Where: "own AND number >= ? AND number < ?", Args: []any{text, text + "~"},
+			Key: []string{"number"}, After: after,
+		})
+	})
+}
+
 func scanJSON[T any](row store.Row) (value T, err error) {
 	err = row.Scan(store.JSON(&value))
 	return value, err

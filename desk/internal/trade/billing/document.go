@@ -196,6 +196,14 @@ func (s *Service) Unpaid(
 	return s.list(ctx, store.Query{Where: "customer = ? AND outstanding > 0", Args: []any{customer}, After: after})
 }
 
+// Latest returns a customer's newest documents.
+func (s *Service) Latest(ctx context.Context, by authz.Principal, customer int64, limit int) (store.Page[Document], error) {
+	if !mayView(by, customer) {
+		return store.Page[Document]{}, store.ErrNotFound
+	}
+	return s.list(ctx, store.Query{Where: "customer = ?", Args: []any{customer}, Descending: true, Limit: limit})
+}
+
 func (s *Service) list(ctx context.Context, query store.Query) (store.Page[Document], error) {
 	query.Select, query.From, query.Key = documentColumns, "invoices", []string{"id"}
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Document], error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -209,12 +210,17 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, id int64) (*Order
 
 // Filter selects orders. The zero value selects all that the user may see.
 type Filter struct {
-	State    State
-	Warranty bool
-	After    string
+	State     State
+	Warranty  bool
+	Reference string     // the buyer's whole reference, however it is punctuated
+	Sort      store.Sort // by "date", "reference" or "state"
+	After     string
 }
 
-// List returns a page of orders, newest first.
+// compactReference is the expression of the index part_orders_by_reference.
+var compactReference = search.CompactSQL("coalesce(detail ->> 'reference', '')")
+
+// List returns a page of orders, by default newest first.
 func (s *Service) List(ctx context.Context, by authz.Principal, f Filter) (store.Page[*Order], error) {
 	q := store.Query{
 		Select: orderColumns, From: "part_orders", Where: scope(by), Key: []string{"id"}, Descending: true, After: f.After,
@@ -228,6 +234,13 @@ func (s *Service) List(ctx context.Context, by authz.Principal, f Filter) (store
 	if f.Warranty {
 		q.Where += " AND warranty"
 	}
+	if f.Reference != "" {
+		q.Where, q.Args = q.Where+" AND "+compactReference+" = "+search.CompactSQL("?"), append(q.Args, f.Reference)
+	}
+	if f.Sort.Column == "date" {
+		q.Descending = f.Sort.Descending
+	}
+	q = q.Sorted(f.Sort, map[string]string{"reference": compactReference, "state": "state"})
 	return parts.Read(ctx, s.DB, by, parts.ViewParts, func(tx *store.Tx) (store.Page[*Order], error) {
 		return store.List(tx, scanOrder, q)
 	})

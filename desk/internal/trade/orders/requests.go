@@ -343,8 +343,20 @@ func (op operation) commitRequest(r *Request, action string) error {
 		op.tx.Exec(`UPDATE part_requests SET finished = ?, detail = ? WHERE id = ?`, r.Stage.finished(), store.JSON(r), r.ID),
 		op.Notify(op.tx, notify.Event{
 			Client: r.Client, Kind: notify.Business, Topic: r.source(), State: string(r.Stage),
-			Message: i18n.M("parts.notify.request", "number", r.Number(), "state", r.Stage.Label()),
-			Path:    RequestPath(r.ID), Permission: parts.ViewParts,
+			Message: r.notification(), Path: RequestPath(r.ID), Permission: parts.ViewParts,
 		}),
 	)
+}
+
+// notification tells the buyer about the request's current stage.
+func (r *Request) notification() i18n.Message {
+	switch isReturn := r.Order != 0; {
+	case isReturn && r.Stage == Requested:
+		return i18n.M("parts.notify.return_received", "number", r.Number(), "part", r.Part)
+	case isReturn:
+		return i18n.M("parts.notify.return", "number", r.Number(), "part", r.Part, "state", r.Stage.Label())
+	case r.Stage == Requested:
+		return i18n.M("parts.notify.special_received", "number", r.Number())
+	}
+	return i18n.M("parts.notify.request", "number", r.Number(), "state", r.Stage.Label())
 }

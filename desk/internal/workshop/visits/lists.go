@@ -3,6 +3,7 @@ package visits
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
@@ -35,7 +36,8 @@ const (
 	isCurrent  = `(state = 'open' OR stage IN ('booked', 'ready'))`
 	notRefused = `coalesce(reading_id, 0) NOT IN (
 		SELECT id FROM records INDEXED BY records_outstanding WHERE state <> 'accepted' AND state = 'refused')`
-	dueDay = "coalesce(nullif(expected, ''), 'never')"
+	isListedVehicle = "o.vehicle IN (SELECT value FROM json_each(?))"
+	dueDay          = "coalesce(nullif(expected, ''), 'never')"
 	// rowJoins selects the vehicle's present customer for an order that can still change, and otherwise the customer
 	// for whom the work was done.
 	rowJoins = ` LEFT JOIN vehicles v ON v.vin = o.vehicle LEFT JOIN registrations r ON r.vehicle = v.id
@@ -82,9 +84,11 @@ func (s *Service) rows(ctx context.Context, query store.Query) (store.Page[Row],
 
 // ListFilter selects and orders the current orders.
 type ListFilter struct {
-	Stages []Stage // all if empty
-	Sort   store.Sort
-	After  string
+	Stages   []Stage  // all if empty
+	Text     string   // part of an order number, plate, VIN, model or customer's name
+	Vehicles []string // the VINs that the search index finds for Text
+	Sort     store.Sort
+	After    string
 }
 
 // InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
@@ -94,6 +98,12 @@ func (s *Service) InWorkshop(ctx context.Context, by authz.Principal, f ListFilt
 		isCurrent+" AND (? OR stage IN (SELECT value FROM json_each(?)))", len(f.Stages) == 0, store.JSON(&f.Stages))
 	if err != nil {
 		return store.Page[Row]{}, err
+	}
+	if f.Text != "" {
+		described := strings.Join([]string{"coalesce(input ->> 'order', '')", sortable["plate"], sortable["customer"],
+			sortable["vehicle"]}, " || '|' || ")
+		query.Where += " AND (" + isListedVehicle + " OR instr(" + search.CompactSQL(described) + ", " + search.CompactSQL("?") + "))"
+		query.Args = append(query.Args, store.JSON(&f.Vehicles), f.Text)
 	}
 	query.After = f.After
 	return s.rows(ctx, query.Sorted(f.Sort, sortable))
@@ -146,13 +156,30 @@ func (s *Service) CountByStage(ctx context.Context, by authz.Principal) (counts 
 	return counts, err
 }
 
-// Finished returns a page of the orders that have left the workshop or were cancelled, newest first.
-func (s *Service) Finished(ctx context.Context, by authz.Principal, after string) (store.Page[Row], error) {
+// Finished returns a page of the orders that have left the workshop or were cancelled, newest first. A filter with a
+// text selects the orders of its Vehicles.
+func (s *Service) Finished(ctx context.Context, by authz.Principal, f ListFilter) (store.Page[Row], error) {
 	query, _, err := rowQuery(by, "visits o", "state = 'closed' AND stage <> 'ready'")
 	if err != nil {
 		return store.Page[Row]{}, err
 	}
-	query.After = after
+	if f.Text != "" {
+		query.Where, query.Args = query.Where+" AND "+isListedVehicle, append(query.Args, store.JSON(&f.Vehicles))
+	}
+	query.After = f.After
+	return s.rows(ctx, query)
+}
+
+// LatestOfCustomer returns a customer's newest orders.
+func (s *Service) LatestOfCustomer(ctx context.Context, by authz.Principal, customer int64, limit int) (store.Page[Row], error) {
+	if err := by.Require(authz.ViewCustomers); err != nil {
+		return store.Page[Row]{}, err
+	}
+	query, _, err := rowQuery(by, "visits o INDEXED BY visits_by_customer", "o.customer = ? AND stage <> ''", customer)
+	if err != nil {
+		return store.Page[Row]{}, err
+	}
+	query.Limit = limit
 	return s.rows(ctx, query)
 }
 
