@@ -27,7 +27,7 @@ var waitingWork = map[string][]string{
 		msg("damage.today"),
 	},
 	"mechanic": {"Renault Scenic", msg("board.due_today")},
-	"owner":    {vin(3), msg("portal.repair.awaiting_approval")},
+	"owner":    {"AA-303-CC", msg("portal.repair.awaiting_approval")},
 	"fleet_client": {
 		msg("fleet.headline", "count", "40"), "Van 1", msg("repair.stage.awaiting_approval"), msg("fleet.tile.rate"),
 	},

@@ -151,8 +151,10 @@ func describe(by authz.Principal, history *readmodel.History, event buyer.Event,
 			continue
 		}
 		entry.InQuestion = entry.InQuestion || slices.Contains(focus.Records, leaf) ||
-			slices.Contains(focus.Days, r.EventTime.Format(time.DateOnly))
-		entry.Documents = append(entry.Documents, vehicles.Documents(by, history, r)...)
+			event.Mileage != "" && slices.Contains(focus.Days, r.EventTime.Format(time.DateOnly))
+		if r.Def != nil && r.Def.Case == "" { // the documents of a case are open only to its parties, on the case's page
+			entry.Documents = append(entry.Documents, vehicles.Documents(by, history, r)...)
+		}
 		if rectype.IsReading(r.Type) {
 			entry.Source = vehicles.CodeLabel("evidence.source", r.Body.Get("source").Str)
 		}
