@@ -17,6 +17,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/andybalholm/brotli"
@@ -44,15 +45,19 @@ type page struct {
 // packed is a response body in each available encoding.
 type packed struct {
 	kind string
-	gzip []byte
+	gzip func() []byte // compresses at the first call
 	// plain is the uncompressed body. It is nil for a program, because every browser that runs WebAssembly accepts
 	// gzip.
 	plain  []byte
 	brotli atomic.Pointer[[]byte] // nil until compression has finished
 }
 
-// embedded matches a gzipped, base64-encoded program in the page.
-var embedded = regexp.MustCompile(`<script type="application/octet-stream" id="([a-z]+)">([A-Za-z0-9+/=]+)</script>`)
+// programTag matches the tag before a gzipped, base64-encoded program in the page. A pattern for the program itself
+// would take seconds to match.
+var programTag = regexp.MustCompile(`<script type="application/octet-stream" id="([a-z]+)">`)
+
+// intactPrograms holds the hashes of the programs that this process has unpacked successfully.
+var intactPrograms sync.Map
 
 var policyMeta = regexp.MustCompile(`<meta http-equiv="Content-Security-Policy" content="([^"]+)">`)
 
@@ -61,40 +66,63 @@ func parsePage(html []byte) (*page, error) {
 		return fault.New("page_form", "", what).WithHint("`make wasm` builds the checking page, and each release has it")
 	}
 	rules := policyMeta.FindSubmatch(html)
-	if rules == nil || !embedded.Match(html) {
+	if rules == nil {
 		return nil, bad("the file is not the checking page")
 	}
 	p := &page{whole: pack("text/html; charset=utf-8", html), policy: string(rules[1]), programs: map[string]*packed{}}
-	var failed error
-	form := embedded.ReplaceAllFunc(html, func(script []byte) []byte {
-		m := embedded.FindSubmatch(script)
-		data, err := base64.StdEncoding.DecodeString(string(m[2]))
-		if err == nil {
-			_, err = unpack(data)
+	var form []byte
+	for {
+		tag := programTag.FindSubmatchIndex(html)
+		if tag == nil {
+			break
 		}
+		name := string(html[tag[2]:tag[3]])
+		encoded, rest, _ := bytes.Cut(html[tag[1]:], []byte("</script>"))
+		path, err := p.addProgram(name, encoded)
 		if err != nil {
-			failed = bad("the program " + string(m[1]) + " in the page is damaged")
-			return nil
+			return nil, bad("the program " + name + " in the page is damaged")
 		}
-		// The name includes a content hash, so browsers can cache the file indefinitely.
-		sum := sha256.Sum256(data)
-		path := "/" + string(m[1]) + "-" + hex.EncodeToString(sum[:12]) + ".wasm"
-		p.programs[path] = &packed{kind: "application/wasm", gzip: data}
-		if p.preload == "" {
-			p.preload = "<" + path + ">; rel=preload; as=fetch; crossorigin"
+		form = fmt.Appendf(append(form, html[:tag[0]]...),
+			`<script type="application/octet-stream" id="%s" data-src="%s"></script>`, name, path)
+		html = rest
+	}
+	if len(p.programs) == 0 {
+		return nil, bad("the file is not the checking page")
+	}
+	p.form = pack(p.whole.kind, append(form, html...))
+	return p, nil
+}
+
+// addProgram decodes and checks a program, and returns its URL path.
+func (p *page) addProgram(name string, encoded []byte) (path string, err error) {
+	data, err := base64.StdEncoding.AppendDecode(nil, encoded)
+	if err != nil {
+		return "", err
+	}
+	sum := sha256.Sum256(data)
+	if _, known := intactPrograms.Load(sum); !known {
+		if _, err := unpack(data); err != nil {
+			return "", err
 		}
-		return fmt.Appendf(nil, `<script type="application/octet-stream" id="%s" data-src="%s"></script>`, m[1], path)
-	})
-	p.form = pack(p.whole.kind, form)
-	return p, failed
+		intactPrograms.Store(sum, true)
+	}
+	// The name includes a content hash, so browsers can cache the file indefinitely.
+	path = "/" + name + "-" + hex.EncodeToString(sum[:12]) + ".wasm"
+	p.programs[path] = &packed{kind: "application/wasm", gzip: func() []byte { return data }}
+	if p.preload == "" {
+		p.preload = "<" + path + ">; rel=preload; as=fetch; crossorigin"
+	}
+	return path, nil
 }
 
 func pack(kind string, data []byte) *packed {
-	var b bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
-	z.Write(data)                                         // writing to memory cannot fail
-	z.Close()
-	return &packed{kind: kind, gzip: b.Bytes(), plain: data}
+	return &packed{kind: kind, plain: data, gzip: sync.OnceValue(func() []byte {
+		var b bytes.Buffer
+		z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
+		z.Write(data)                                         // writing to memory cannot fail
+		z.Close()
+		return b.Bytes()
+	})}
 }
 
 func unpack(data []byte) ([]byte, error) {
@@ -118,7 +146,7 @@ func (p *page) compressBrotli(ctx context.Context, dir string, log *slog.Logger)
 		path := filepath.Join(dir, strings.TrimPrefix(name, "/")+".br")
 		data, err := os.ReadFile(path)
 		if err != nil {
-			if data, err = squeezed(ctx, f.gzip); ctx.Err() != nil {
+			if data, err = squeezed(ctx, f.gzip()); ctx.Err() != nil {
 				return
 			}
 			if err == nil {
@@ -173,7 +201,7 @@ func (f *packed) serve(w http.ResponseWriter, r *http.Request) {
 	if b := f.brotli.Load(); b != nil && acceptsEncoding(accepts, "br") {
 		data, coding = *b, "br"
 	} else if acceptsEncoding(accepts, "gzip") || f.plain == nil {
-		data, coding = f.gzip, "gzip"
+		data, coding = f.gzip(), "gzip"
 	}
 	if coding != "" {
 		h.Set("Content-Encoding", coding)

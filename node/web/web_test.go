@@ -76,7 +76,7 @@ func oneCar(t testing.TB, asked *atomic.Int64) http.HandlerFunc {
 func smallPage(t testing.TB, program []byte) []byte {
 	t.Helper()
 	return []byte(`<!DOCTYPE html><meta http-equiv="Content-Security-Policy" content="default-src 'none'; connect-src 'self'"><p>form</p>` +
-		`<script type="application/octet-stream" id="program">` + base64.StdEncoding.EncodeToString(pack("", program).gzip) + `</script>`)
+		`<script type="application/octet-stream" id="program">` + base64.StdEncoding.EncodeToString(pack("", program).gzip()) + `</script>`)
 }
 
 func newSite(t testing.TB, dir string, nodes ...Node) *Site {
