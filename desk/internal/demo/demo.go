@@ -109,7 +109,8 @@ func run(ctx context.Context, cfg Config, ready func(w *world, url string)) (err
 // start opens the desks and creates their data. It returns the URL of the page on which visitors choose a role.
 func (w *world) start(cfg Config) string {
 	// The start allocates much and retains little, so collecting less often saves time at a small cost in memory.
-	defer debug.SetGCPercent(debug.SetGCPercent(300))
+	defer debug.FreeOSMemory()
+	defer debug.SetGCPercent(debug.SetGCPercent(500))
 	if cfg.Page != nil {
 		w.startWebsite(cfg)
 	}

@@ -64,7 +64,7 @@ func (w *world) deliver(v *vehicle) {
 // maintain schedules a vehicle's services and repairs. A few owners have missed the latest service.
 func (w *world) maintain(v *vehicle, book orderBook) {
 	const interval = 355
-	atDesk := v.inFleet() || v.number%11 == 0
+	atDesk := v.inFleet() || v.number%20 == 0
 	taken := map[int]bool{}
 	visit := func(workshop string, friday int, work job) {
 		switch {
@@ -88,7 +88,7 @@ func (w *world) maintain(v *vehicle, book orderBook) {
 	}
 	likelihood := 14 // of a repair in half a year, in per cent
 	if v.inFleet() {
-		likelihood = 32
+		likelihood = 25
 	}
 	for daysAgo := 0; daysAgo < v.age-550; daysAgo += 180 {
 		if w.chance(likelihood) {

@@ -127,11 +127,13 @@ func (w *world) readingIn(unit, member string, at time.Time, vin, purpose string
 		purpose, unit, value))
 }
 
-// followLog lets every desk catch up with the log.
+// followLog lets the desks that the later scenes use catch up with the log. The others have few vehicles, and catch up
+// when they start to run.
 func followLog(w *world) {
 	w.today(func() {
 		var desks errgroup.Group
-		for _, d := range w.desks {
+		for _, member := range []string{garage, maker, insurer} {
+			d := w.desks[member]
 			// The first refresh marks all existing facts as outdated, so it must precede the reading of the histories.
 			desks.Go(func() error { return errors.Join(d.Facts.Refresh(w.ctx), d.Model.Sync(w.ctx)) })
 		}
