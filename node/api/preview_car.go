@@ -139,7 +139,7 @@ func (k *preview) correctionWarnings(r *record.Record, v *car) []client.Warning 
 	if outcome, _ := k.effective(r.Vehicle(), v.entries).Try(r.Author, draft, k.srv.Now()); outcome != effective.NeedsDecision {
 		return nil
 	}
-	return []client.Warning{{Code: string(effective.NeedsDecision), Text: "the entry stays in force until an arbitrator confirms this correction"}}
+	return []client.Warning{{Code: "needs_decision", Text: "the entry stays in force until an arbitrator confirms this correction"}}
 }
 
 // mileageWarnings returns the warnings that the record would add to the mileage assessment.

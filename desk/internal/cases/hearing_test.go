@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -104,14 +105,19 @@ func TestAnyEntryCanBeDisputed(t *testing.T) {
 	reading := trade(c.log, vin(1), 143_200)
 	visit := c.log.Enter(desktest.Turin, "service.visit/1", vin(1), fmt.Sprintf(`{"order_no":"A-1","reading_in":%q,
 		"service_type":"maintenance","odometer_work":false,"lines":[{"pay":"customer","work_type":"brakes"}]}`, reading))
-	answer := c.decide(c.arbitrator, c.dispute(c.opener, vin(1), "work_not_done", visit), vin(1), "found0", "not_actual")
+	opened := c.dispute(c.opener, vin(1), "work_not_done", visit)
+	answer := c.decide(c.arbitrator, opened, vin(1), "found0", "not_actual")
 	if answer.Meaning().Effective.Entry(visit).Current != nil || answer.LastReading.KM != 143_200 {
 		t.Errorf("the visit must be struck out and its mileage retained; the last reading is %+v", answer.LastReading)
 	}
 
 	// An auditor may read the whole history, but not the parties' letters.
 	analyst := c.log.Desk(auditor).Hire("Ana", authz.Reception)
-	letter := analyst.Get(upload(analyst, "VIN\n"+vin(1)+"\n").Path + "/vehicles/" + vin(1)).URLs(`.+/documents/.+`)[0]
+	finding := analyst.Get(upload(analyst, "VIN\n"+vin(1)+"\n").Path + "/vehicles/" + vin(1))
+	if links := finding.URLs(`.+/documents/.+`); len(links) > 0 {
+		t.Errorf("the finding offers the documents %v", links)
+	}
+	letter := "/cars/" + vin(1) + "/documents/" + opened.Path[strings.LastIndex(opened.Path, "/")+1:] + "/0"
 	if c.arbitrator.Get(letter).Shows("Our account."); analyst.Try(letter).Lacks("Our account.").Status == http.StatusOK {
 		t.Error("the analyst can open a letter of another member's case")
 	}
