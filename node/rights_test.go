@@ -204,7 +204,7 @@ func exampleOf(c *nodetest.Harness, def *record.Type, author, car string, there 
 			d.Body.Obj = slices.DeleteFunc(slices.Clone(d.Body.Obj), func(f jcs.Field) bool { return "body."+f.Name == ref.At })
 			continue
 		}
-		hash := there(cmp.Or(ref.Type, "odometer.reading/1"))
+		hash := there(cmp.Or(ref.Type, body.Get("replacement_type").Str, "odometer.reading/1"))
 		if hash == "" {
 			return nil
 		}
