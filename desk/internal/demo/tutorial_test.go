@@ -43,7 +43,9 @@ func testTutorial(t *testing.T, _ *world, v *visitor) {
 	choose("reception", desktest.LaptopScreen)
 	save("desk")
 
-	b.Press("/404" + kb.ArrowDown + kb.ArrowDown)
+	b.Press("/")
+	b.Eval(`document.activeElement.value = ""`) // the driver types the character even though the page prevents that
+	b.Press("404" + kb.ArrowDown + kb.ArrowDown)
 	b.Wait(`document.querySelector("#suggestions [aria-selected=true]")?.search.includes("` + tutorialCar.vin + `")`)
 	b.See(tutorialCar.plate)
 	save("search")
