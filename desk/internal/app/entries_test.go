@@ -116,6 +116,34 @@ func TestInsurersAndFinanceHousesCorrectTheirEntries(t *testing.T) {
 	c.lessor.Get("/cars/"+vin+"/entries/"+reading).Shows(msg("entry.state.sent"), "44,000 km")
 }
 
+func TestFormsAndFollowUpsFollowAWithdrawalMadeElsewhere(t *testing.T) {
+	t.Parallel()
+	c, vin := startConsortium(t), desktest.VIN(1)
+	c.log.Reading(desktest.Lyon, vin, 30_000, 300) // entryOf reads as this member
+	withdraw := func(member, recordType string) {
+		c.log.Enter(member, rectype.CorrectionWithdrawn, vin,
+			fmt.Sprintf(`{"reason":"wrong_vehicle","target":%q}`, entryOf(t, c.log, vin, recordType)))
+	}
+
+	enterRecord(c.inspector, "inspection", vin, "km", "40000", "test_no", "T-1", "passed", "no",
+		"code0", "1.1.14", "text0", "Worn discs", "severity0", "major")
+	form := "/cars/" + vin + "/record/inspection"
+	c.inspector.Desk.Model.Invalidate(vin)
+	if !c.inspector.Get(form).Form("do=inspection").Has("retest_of") {
+		t.Fatal("the form offers no retest of the failed inspection")
+	}
+	withdraw(stationMember, rectype.InspectionResult)
+	if c.inspector.Get(form).Form("do=inspection").Has("retest_of") {
+		t.Error("the form offers a retest of the withdrawn inspection")
+	}
+
+	enterRecord(c.insurer, "theft", vin, "claim", "C-1")
+	c.insurer.Get("/").Shows(msg("follow_up.recovery"))
+	withdraw(insurerMember, rectype.InsuranceEvent)
+	c.insurer.Desk.Sync()
+	c.insurer.Get("/").Lacks(msg("follow_up.recovery"))
+}
+
 func TestCostsFollowTheCorrectionOfAVisit(t *testing.T) {
 	t.Parallel()
 	d, vin := desktest.Start(t), desktest.VIN(1)
@@ -131,7 +159,8 @@ func TestCostsFollowTheCorrectionOfAVisit(t *testing.T) {
 	clerk.WaitFor(history, "100.00").Lacks("500.00")
 	clerk.Get(entry).Labelled(msg("entry.original")).Shows("Invented brakes")
 
-	confirmRecord(clerk, fillCorrection(clerk, "withdraw", vin, visit, "reason", "wrong_vehicle").Shows(msg("entry.also_withdrawn")))
+	confirmRecord(clerk, fillCorrection(clerk, "withdraw", vin, visit, "reason", "wrong_vehicle").
+		Shows(msg("entry.also_withdrawn"), msg("entry.warning.withdrawn_reading")))
 	d.Sync()
 	clerk.Get(history).Lacks("100.00")
 	clerk.Get("/cars").Lacks("84,210")

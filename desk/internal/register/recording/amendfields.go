@@ -137,11 +137,11 @@ func (f *fields) amendedMileage(was jcs.Value, required bool) jcs.Value {
 		f.errs["km"] = i18n.M("case.invalid_mileage")
 		return was
 	}
-	if !was.Has("value") {
-		was = jcs.Make().With("precision", jcs.Text("exact"))
-	}
 	if !was.Has("value") || value != was.Get("value").Int || unit != wasUnit {
 		f.shown["km"] = change(before, i18n.Distance(value, unit))
+	}
+	if !was.Has("value") {
+		was = jcs.Make().With("precision", jcs.Text("exact"))
 	}
 	return was.With("value", jcs.Number(value)).With("unit", jcs.Text(unit))
 }

@@ -229,6 +229,19 @@ func (c *composer) records() (all []*record.Record) {
 	return all
 }
 
+// inForce is like records, but returns the current versions, and omits entries that were withdrawn or struck out.
+func (c *composer) inForce() (all []*record.Record) {
+	entries, err := c.service.entries(c.ctx, c.request.By, c.request.VIN, c.history)
+	c.fail(err)
+	slices.SortFunc(entries.All, func(a, b Entry) int { return cmp.Compare(a.Index, b.Index) })
+	for _, entry := range entries.All {
+		if entry.Current != nil && entry.Current.Def != nil {
+			all = append(all, entry.Current)
+		}
+	}
+	return all
+}
+
 // option returns a form option with which the user can select the record.
 func (c *composer) option(r *record.Record) form.Option {
 	leaf := verify.Hex(r.Hash)

@@ -26,7 +26,7 @@ func inspection(c *composer) {
 	reading := c.reading("km", "inspection", true)
 	body := c.body("test_no", "passed", "expires").With("reading_ref", reading)
 	var failed []form.Option // failed inspections since the vehicle last passed
-	for _, r := range c.records() {
+	for _, r := range c.inForce() {
 		if r.Type == c.recordType && r.Body.Get("passed").Int == 1 {
 			failed = nil
 		} else if r.Type == c.recordType {
@@ -86,7 +86,7 @@ func odometerWork(c *composer) {
 
 func rollover(c *composer) {
 	var earlier []form.Option
-	for _, r := range slices.Backward(c.records()) {
+	for _, r := range slices.Backward(c.inForce()) {
 		if reading := recbody.ReadingOf(r.Body); r.Type == rectype.OdometerReading && reading.HasValue {
 			option := c.option(r)
 			option.Label = i18n.Value([]i18n.Message{
