@@ -70,18 +70,9 @@ func (p receiptPages) showReceipt(r *ui.Request) error {
 	}
 	view := struct {
 		receipts.Event
-		Status         ui.Cell
-		Label          i18n.Message
-		Number, Amount string // of an invoice or payment, as the receipt states them
-	}{Event: event, Status: anchorCell(event), Label: actionLabel(event)}
-	for _, fact := range event.Facts() {
-		switch fact.Name {
-		case "invoice":
-			view.Number = fact.Value
-		case "total", "amount":
-			view.Amount = fact.Value
-		}
-	}
+		Status, Subject ui.Cell
+		Label           i18n.Message
+	}{event, anchorCell(event), subjectCell(event), actionLabel(event)}
 	return r.Render(http.StatusOK, r.Page("event-receipt", "billing", i18n.M("receipts.title")), view)
 }
 
