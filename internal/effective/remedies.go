@@ -2,6 +2,7 @@ package effective
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
@@ -46,8 +47,16 @@ func carriesOut(visit, remedy *record.Record) bool {
 	if reading != visit.Body.Get("reading_in").Str && reading != visit.Body.Get("reading_out").Str {
 		return false
 	}
-	return slices.ContainsFunc(visit.Body.Get("lines").List, func(line jcs.Value) bool {
-		return line.Has("campaign") && slices.Contains(remedy.Subjects, record.CampaignSubject(line.Get("campaign").Str))
+	return slices.ContainsFunc(remedy.Subjects, func(subject string) bool {
+		number, isCampaign := strings.CutPrefix(subject, record.CampaignSubject(""))
+		return isCampaign && ListsRecall(visit, number)
+	})
+}
+
+// ListsRecall reports whether a visit has a job for the campaign with the given number. The visit may be nil.
+func ListsRecall(visit *record.Record, number string) bool {
+	return visit != nil && slices.ContainsFunc(visit.Body.Get("lines").List, func(line jcs.Value) bool {
+		return line.Get("campaign").Str == number
 	})
 }
 

@@ -43,6 +43,8 @@ func TestRecallProgress(t *testing.T) {
     VF1RECAA000000003
   1 vehicle, open, the owner is told: VF1RECAA000000004
   1 vehicle, carried out: VF1RECAA000000002
+  A remedy that was withdrawn or struck out counts as carried out until the manufacturer reopens the
+    recall. The vehicle's own history shows such corrections.
 `
 	if got := render.Text(recallReport(t), render.AsEntered); !strings.Contains(got, "\n"+want+"\n"+render.NotProved) {
 		t.Errorf("%s", got)

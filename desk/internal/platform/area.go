@@ -25,6 +25,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/cluster"
+	"github.com/milepost-log/milepost/record"
 )
 
 // Config holds the settings and connections from which the services are built.
@@ -84,6 +85,8 @@ func New(cfg Config) *Area {
 			return attachments.Erase(tx, erasure.Record, erasure.Digest)
 		},
 	})
+	// A job that is parked with a vehicle's subject as its event runs again when that history changes.
+	a.Model.ObserveHistories(func(tx *store.Tx, vin string) error { return a.Jobs.Resume(tx, record.VehicleSubject(vin)) })
 	a.Submit = submit.New(submit.Config{
 		DB: a.DB, Log: a.Log, Jobs: a.Jobs, Attachments: a.Attachments, Origin: a.Origin, Signer: a.Auth.Signer,
 		OnAccepted: func(vehicle string) {

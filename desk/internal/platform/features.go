@@ -125,6 +125,6 @@ func Status(a *Area) Feature {
 			Routes: []ui.Route{ui.Handle("GET /status", status.ViewStatus, statusPage{a}.show)},
 			Todos:  []ui.TodoSource{statusPage{a}.todos},
 		},
-		Data: privacy.Data{Impersonal: []string{"settings", "jobs", "outages"}},
+		Data: privacy.Data{Impersonal: []string{"settings", "jobs", "parked_jobs", "outages"}},
 	}
 }

@@ -42,6 +42,7 @@ func New(below *platform.Area) *Area {
 	a.Model.Observe(recording.ObserveDecisions)
 	a.Recalls = recalls.New(a.DB, a.Log, a.Jobs)
 	a.Model.ObserveCampaigns(a.Recalls.NoteChange)
+	a.Model.Observe(a.Recalls.Observe)
 	a.Records = &recording.Service{
 		DB: a.DB, Log: a.Log, Model: a.Model, Submit: a.Submit, Attachments: a.Attachments, Customers: a.Customers,
 		Vehicles: a.Vehicles, Recalls: a.Recalls, Website: a.Cluster.Website,

@@ -164,10 +164,11 @@ func Recalls(a *Area) platform.Feature {
 				Label: i18n.M("menu.recalls"), URL: "/recalls", Permission: authz.ViewReports, Kinds: []string{"MFR"},
 			}},
 			Routes:  recallPages{a}.routes(),
+			Todos:   []ui.TodoSource{a.recallTodos},
 			Boards:  []ui.BoardSource{a.recallBoard},
 			Finders: []ui.Finder{a.recallFinder()},
 		},
-		Data: privacy.Data{Impersonal: []string{"campaigns", "recall_notices"}},
+		Data: privacy.Data{Impersonal: []string{"campaigns", "recall_corrections", "recall_notices"}},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
+	"github.com/milepost-log/milepost/desk/internal/register/recalls"
 	"github.com/milepost-log/milepost/desk/internal/register/recording"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 )
@@ -95,6 +96,21 @@ func (a *Area) recallBoard(r *ui.Request) ([]ui.BoardColumn, error) {
 		return nil, err
 	}
 	return []ui.BoardColumn{column}, err
+}
+
+// recallTodos lists the campaigns in which a vehicle's remedy is no longer in force.
+func (a *Area) recallTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.HostIs("MFR") || !r.Principal.Can(authz.ManageProducts) {
+		return ui.Todos{}, nil
+	}
+	page, err := a.Recalls.AwaitingReopening(r.Context(), r.Principal)
+	return ui.FirstTodos(page, ui.Link{Label: i18n.M("menu.recalls"), URL: "/recalls"}, func(s recalls.Summary) ui.Todo {
+		return ui.Todo{
+			Tone: "warn", Text: i18n.M("recall.to_reopen", "count", s.ToReopen),
+			Detail: i18n.Join(i18n.M("recall.title", "number", s.Number), i18n.Raw(s.Component)),
+			URL:    "/record/recall-reopen?campaign=" + s.Number, Action: i18n.M("recall.reopen"),
+		}
+	}), err
 }
 
 // applicationTodos lists the applications for the portal that await a decision.

@@ -148,11 +148,12 @@ func (p recallPages) show(r *ui.Request) error {
 			return err
 		}
 		vehicle.Known = true // its page fetches the history if the desk does not have it
-		state := c.Vehicles[vin].State
-		view.List.Rows = append(view.List.Rows, []ui.Cell{
-			VehicleCell(vehicle),
-			{Text: vehicles.CodeLabel("recall.state", state), Tone: recallTones[state]},
-		})
+		v := c.Vehicles[vin]
+		state := ui.Cell{Text: vehicles.CodeLabel("recall.state", v.State), Tone: recallTones[v.State]}
+		if v.AwaitsReopening() {
+			state.Detail = i18n.M("code.remedy_withdrawn")
+		}
+		view.List.Rows = append(view.List.Rows, []ui.Cell{VehicleCell(vehicle), state})
 	}
 	if c.Own && r.Principal.Can(authz.ManageProducts) {
 		if view.Forms = []string{"recall-notified", "recall-lift", "recall-reopen"}; !c.Closed {

@@ -1,6 +1,7 @@
 package words
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/internal/locale"
@@ -76,6 +77,9 @@ func (p Printer) progress(vehicles []cases.Status) []string {
 	for _, state := range states {
 		label := locale.List(p.Plural("campaign.vehicles", int64(len(vins[state]))), state)
 		lines = append(lines, p.Labelled(label, strings.Join(vins[state], " ")))
+	}
+	if slices.ContainsFunc(vehicles, func(v cases.Status) bool { return v.State == "remedied" }) {
+		lines = append(lines, p.T("campaign.corrections"))
 	}
 	return lines
 }

@@ -105,13 +105,22 @@ func (f *findings) addInspection(inspection answers.Inspection) {
 }
 
 // addRecalls reports each open recall. The notification's state identifies the record that opened the recall, so the
-// client is notified again if the recall is reopened.
+// client is notified again if the recall is reopened. A removed remedy opens the recall, and the manufacturer's
+// confirmation of that removal does not open it again.
 func (f *findings) addRecalls(history *readmodel.History) {
 	for _, campaign := range history.Recalls {
-		state, day := "open", f.now
-		for _, r := range history.RecordsOf(rectype.RecallAffects) {
-			if slices.Contains(r.Subjects, record.CampaignSubject(campaign)) {
-				state, day = verify.Hex(r.Hash), r.EventTime
+		state, day, afterRemoval := "open", f.now, false
+		for _, result := range history.Results {
+			r, hash := result.Record, verify.Hex(result.Hash)
+			if r == nil || !slices.Contains(r.Subjects, record.CampaignSubject(campaign)) {
+				continue
+			}
+			removed := history.Meaning.Effective.Version(hash, r) == nil
+			switch {
+			case r.Type == rectype.RecallRemedied:
+				state, afterRemoval = hash, removed
+			case r.Type == rectype.RecallAffects && !removed && !afterRemoval:
+				state, day = hash, r.EventTime
 			}
 		}
 		f.add(notify.Recall, campaign, state, i18n.M("reminder.recall", "campaign", campaign))

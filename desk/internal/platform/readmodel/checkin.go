@@ -10,6 +10,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record/jcs"
 	"github.com/milepost-log/milepost/verify"
@@ -24,6 +25,8 @@ type Recall struct {
 	Published string // leaf hash of the recall.published record
 	Last      string // leaf hash of the vehicle's latest record of the campaign
 
+	AwaitsReopening bool // see the function
+
 	// Model.DescribeRecalls sets the following fields.
 	Component, Defect, Consequence, Remedy string
 	Safety                                 bool
@@ -36,12 +39,40 @@ func (h *History) OpenRecalls() (recalls []Recall) {
 			continue
 		}
 		recall := Recall{Campaign: strings.TrimPrefix(status.Campaign, "campaign/"), Last: status.Last}
+		recall.AwaitsReopening = AwaitsReopening(h.LoggedState(status), status.State)
 		if last := h.Find(status.Last); last != nil {
 			recall.Published = last.Record.Body.Get("case").Str
 		}
 		recalls = append(recalls, recall)
 	}
 	return recalls
+}
+
+// LoggedState returns the state that a case has on the log, which ignores corrections.
+func (h *History) LoggedState(status cases.Status) string {
+	if known := h.Response.Known; known != nil {
+		for _, logged := range known.Cases {
+			if logged.Case == status.Case {
+				return logged.State
+			}
+		}
+	}
+	return status.State
+}
+
+// AwaitsReopening reports whether a recall is open only because its remedy is no longer in force. The log refuses
+// further steps until the manufacturer reopens the recall.
+func AwaitsReopening(loggedState, effectiveState string) bool {
+	return loggedState == "remedied" && (effectiveState == "open" || effectiveState == "notified")
+}
+
+// RecallsToRemedy lists the open recalls, except those that a correction has removed from a visit. The argument is the
+// leaf hash of the service.visit record.
+func (h *History) RecallsToRemedy(visit string) []Recall {
+	entry := h.Meaning.Effective.Entry(visit)
+	return slices.DeleteFunc(h.OpenRecalls(), func(r Recall) bool {
+		return entry != nil && !effective.ListsRecall(entry.Current, r.Campaign)
+	})
 }
 
 // DescribeRecalls lists the open recalls. A description that cannot be fetched stays empty.

@@ -27,8 +27,13 @@ type snapshot struct {
 	derived     []func(*store.Tx) error // the observers' save functions
 }
 
+// changedRecords holds the log indices of the new records in each vehicle's main history, by VIN.
+type changedRecords map[string][]uint64
+
 // fetchSnapshots fetches the state of some vehicles. It holds only one history in memory at a time.
-func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []string) ([]snapshot, error) {
+func (m *Model) fetchSnapshots(
+	ctx context.Context, node *client.Client, vins []string, changed changedRecords,
+) ([]snapshot, error) {
 	if len(vins) == 0 {
 		return nil, nil
 	}
@@ -57,7 +62,8 @@ func (m *Model) fetchSnapshots(ctx context.Context, node *client.Client, vins []
 				return nil, err
 			}
 		}
-		if s.rights.History && (len(s.cases) > 0 || s.hasCustomer || s.activity.corrected) {
+		needed := len(s.cases) > 0 || s.hasCustomer || s.activity.corrected || s.activity.mayAffectRecall(changed[vin])
+		if s.rights.History && needed {
 			if err := m.addHistory(ctx, node, s); err != nil {
 				return nil, err
 			}
@@ -108,7 +114,10 @@ func (a *activity) add(r client.OwnRecord) error {
 	if at.After(a.at) {
 		a.at = at
 	}
+	a.indices = append(a.indices, r.Index)
 	switch {
+	case r.Type == rectype.RecallAffects && a.recalled == 0:
+		a.recalled = r.Index
 	case r.Type == rectype.CorrectionWithdrawn || r.Type == rectype.CorrectionAmended:
 		a.corrected = true
 	case r.Type == rectype.VehicleCreated:

@@ -51,7 +51,9 @@ func Reset(tx *store.Tx) error {
 	if err := dropVehicles(tx, "true"); err != nil {
 		return err
 	}
-	return errors.Join(tx.Exec(`DELETE FROM campaigns`), tx.SetSetting(cursorSetting, ""))
+	return errors.Join(
+		tx.Exec(`DELETE FROM campaigns`), tx.Exec(`DELETE FROM recall_corrections`), tx.SetSetting(cursorSetting, ""),
+	)
 }
 
 func (m *Model) setting(ctx context.Context, name string) (string, error) {
@@ -108,18 +110,21 @@ func extendPage(ctx context.Context, node *client.Client, page *client.ChangesAn
 // loses no change.
 func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client.ChangesAnswer) error {
 	var vins []string
-	listed := map[string]bool{}
+	listed, changed := map[string]bool{}, changedRecords{}
 	for _, change := range page.Changes {
+		if vin, ok := strings.CutPrefix(change.Subject, record.VehicleSubject("")); ok {
+			changed[vin] = append(changed[vin], change.Index)
+		}
 		if vin, ok := vehicleOf(change.Subject); ok && !listed[vin] {
 			vins, listed[vin] = append(vins, vin), true
 			m.Invalidate(vin)
 		}
 	}
 	lastBatch := max(len(vins)-batchSize, 0)
-	if err := m.refresh(ctx, node, vins[:lastBatch]); err != nil {
+	if err := m.refresh(ctx, node, vins[:lastBatch], changed); err != nil {
 		return err
 	}
-	snapshots, err := m.fetchSnapshots(ctx, node, vins[lastBatch:])
+	snapshots, err := m.fetchSnapshots(ctx, node, vins[lastBatch:], changed)
 	if err != nil {
 		return err
 	}
@@ -208,7 +213,7 @@ func (m *Model) checkCases(ctx context.Context, node *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if err := m.refresh(ctx, node, changed); err != nil {
+	if err := m.refresh(ctx, node, changed, nil); err != nil {
 		return err
 	}
 	m.casesChecked = now
@@ -229,7 +234,7 @@ func (m *Model) checkVehicles(ctx context.Context, node *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if err := m.refresh(ctx, node, requested); err != nil || len(expiring) == 0 {
+	if err := m.refresh(ctx, node, requested, nil); err != nil || len(expiring) == 0 {
 		return err
 	}
 	all, err := node.Rights(ctx, expiring...)
@@ -246,9 +251,9 @@ func (m *Model) checkVehicles(ctx context.Context, node *client.Client) error {
 	})
 }
 
-func (m *Model) refresh(ctx context.Context, node *client.Client, vins []string) error {
+func (m *Model) refresh(ctx context.Context, node *client.Client, vins []string, changed changedRecords) error {
 	for batch := range slices.Chunk(vins, batchSize) {
-		snapshots, err := m.fetchSnapshots(ctx, node, batch)
+		snapshots, err := m.fetchSnapshots(ctx, node, batch, changed)
 		if err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package readmodel
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
@@ -72,6 +73,16 @@ type activity struct {
 	reading   Reading   // the latest reading; its unit is empty if there is none
 	at        time.Time // time of the latest event
 	corrected bool      // the member has corrected an entry, so only the whole history gives the name and reading
+	indices   []uint64  // log indices of the records
+	recalled  uint64    // log index of the first recall.affects; 0 if there is none
+}
+
+// mayAffectRecall reports whether another member wrote one of the changed records after the host had recalled the
+// vehicle. Only the whole history shows whether such a record corrects a step of the recall.
+func (a activity) mayAffectRecall(changed []uint64) bool {
+	return a.recalled != 0 && slices.ContainsFunc(changed, func(index uint64) bool {
+		return index > a.recalled && !slices.Contains(a.indices, index)
+	})
 }
 
 func (a activity) save(tx *store.Tx, id int64) error {

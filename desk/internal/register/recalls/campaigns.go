@@ -9,11 +9,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/jobs"
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/verify"
-	"github.com/milepost-log/milepost/verify/cases"
 )
 
 // Service reads campaigns and notices.
@@ -40,7 +40,8 @@ type Summary struct {
 	Safety    bool           `json:"safety"`
 	Closed    bool           `json:"closed"`
 	Published time.Time      `json:"published"`
-	Counts    map[string]int `json:"counts"` // number of vehicles in each state: open, notified, remedied or lifted
+	Counts    map[string]int `json:"counts"`    // number of vehicles in each state: open, notified, remedied or lifted
+	ToReopen  int            `json:"to_reopen"` // number of vehicles for which AwaitsReopening is true
 }
 
 // Total returns the number of affected vehicles, whether or not they have been repaired. It excludes vehicles for
@@ -54,8 +55,18 @@ type Campaign struct {
 	Own  bool   // whether the host member published the recall
 
 	Defect, Consequence, Remedy string
-	Vehicles                    map[string]*cases.Status // status of each affected vehicle, keyed by VIN
+	Vehicles                    map[string]*Vehicle // keyed by VIN
 }
+
+// Vehicle is the progress of a recall on one vehicle.
+type Vehicle struct {
+	State  string // after the corrections that this desk knows of
+	Logged string // the state by which the log accepts or refuses the next step
+	Last   string // leaf hash of the latest step
+}
+
+// AwaitsReopening reports whether the log still counts a remedy that is no longer in force.
+func (v *Vehicle) AwaitsReopening() bool { return readmodel.AwaitsReopening(v.Logged, v.State) }
 
 // Page returns a page of the campaign's VINs, optionally only those in one state.
 func (c Campaign) Page(state, after string) (page store.Page[string]) {
@@ -107,18 +118,18 @@ func (s *Service) fetch(ctx context.Context, number string) (Campaign, error) {
 			Number: number, Component: body.Get("component").Str, Safety: body.Get("safety").Int == 1,
 			Published: published.EventTime, Counts: map[string]int{},
 		},
-		Case: verify.Hex(published.Hash), Own: published.Author == s.log.Name(), Vehicles: map[string]*cases.Status{},
+		Case: verify.Hex(published.Hash), Own: published.Author == s.log.Name(), Vehicles: map[string]*Vehicle{},
 		Defect: body.Get("defect").Str, Consequence: body.Get("consequence").Str, Remedy: body.Get("remedy").Str,
 	}
 	for _, status := range history.Known.Cases {
 		if vin, ok := strings.CutPrefix(status.Subject, record.VehicleSubject("")); ok {
-			c.Vehicles[vin] = &status
-			c.Counts[status.State]++
+			c.Vehicles[vin] = &Vehicle{State: status.State, Logged: status.State, Last: status.Last}
 		} else {
 			c.Closed = status.State == "closed"
 		}
 	}
-	return c, nil
+	err = s.db.View(ctx, c.applyCorrections)
+	return c, err
 }
 
 // NoteChange schedules a refresh of a campaign that has appeared in the change feed. It skips campaigns that are
@@ -150,12 +161,16 @@ func (s *Service) refresh(ctx context.Context, number string) (err error) {
 
 // List returns a page of the host's own campaigns, newest first.
 func (s *Service) List(ctx context.Context, by authz.Principal, after string) (store.Page[Summary], error) {
+	return s.list(ctx, by, "own", after)
+}
+
+func (s *Service) list(ctx context.Context, by authz.Principal, where, after string) (store.Page[Summary], error) {
 	if err := by.Require(authz.ViewReports); err != nil {
 		return store.Page[Summary]{}, err
 	}
 	return store.Read(ctx, s.db, func(tx *store.Tx) (store.Page[Summary], error) {
 		return store.List(tx, scanJSON[Summary], store.Query{
-			Select: "summary", From: "campaigns", Where: "own",
+			Select: "summary", From: "campaigns", Where: where,
 			Key: []string{"published", "number"}, Descending: true, After: after,
 		})
 	})

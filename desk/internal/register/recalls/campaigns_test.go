@@ -6,15 +6,14 @@ import (
 	"testing"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/verify/cases"
 )
 
 func TestPagesListEachVehicleInAStateOnce(t *testing.T) {
-	c := Campaign{Vehicles: map[string]*cases.Status{}}
+	c := Campaign{Vehicles: map[string]*Vehicle{}}
 	var want, got []string
 	for i := range 2*store.PageSize + 1 {
 		vin := fmt.Sprintf("%03d", i)
-		c.Vehicles[vin], c.Vehicles[vin+"R"] = &cases.Status{State: "open"}, &cases.Status{State: "remedied"}
+		c.Vehicles[vin], c.Vehicles[vin+"R"] = &Vehicle{State: "open"}, &Vehicle{State: "remedied"}
 		want = append(want, vin)
 	}
 	for page := c.Page("open", ""); ; page = c.Page("open", page.Next) {

@@ -131,12 +131,15 @@ func extendRecall(c *composer) {
 	addAffected(c, recall.Number, jcs.Text(recall.Case), affectedVehicles(c, recall))
 }
 
-// continueRecall adds a record for each listed vehicle, all of which must be in one of the given states.
+// continueRecall adds a record for each listed vehicle, all of which must have been logged in one of the given states.
 func continueRecall(c *composer, recall recalls.Campaign, body jcs.Value, states ...string) {
 	for _, vin := range c.vins(true) {
 		status := recall.Vehicles[vin]
-		if status == nil || !slices.Contains(states, status.State) {
+		if status == nil || !slices.Contains(states, status.Logged) {
 			c.errs["vins"] = i18n.M("record.error.recall_state", "vin", vin)
+			if status != nil && status.AwaitsReopening() {
+				c.errs["vins"] = i18n.M("record.error.reopen_first", "vin", vin)
+			}
 			return
 		}
 		c.add(submit.Entry{
@@ -155,8 +158,21 @@ func liftRecall(c *composer) {
 	continueRecall(c, recall, jcs.Make().With("reason", reason), "open", "notified")
 }
 
+// reopenRecall proposes the vehicles whose remedy is no longer in force, unless the user came from another vehicle.
 func reopenRecall(c *composer) {
-	recall, reason := publishedCampaign(c), c.code("reason", "remedy_failed", "other")
+	recall := publishedCampaign(c)
+	if recall.ToReopen > 0 && c.initial["vins"] == "" {
+		var vins []string
+		for vin, vehicle := range recall.Vehicles {
+			if vehicle.AwaitsReopening() {
+				vins = append(vins, vin)
+			}
+		}
+		slices.Sort(vins)
+		c.initial["vins"], c.initial["reason"] = strings.Join(vins[:min(len(vins), maxVehicles)], "\n"), "remedy_withdrawn"
+		c.note("warn", i18n.M("record.reopen.proposed"))
+	}
+	reason := c.code("reason", "remedy_failed", "remedy_withdrawn", "other")
 	continueRecall(c, recall, jcs.Make().With("again", jcs.Boolean(true)).With("reason", reason), "remedied")
 }
 

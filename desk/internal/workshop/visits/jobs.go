@@ -97,13 +97,13 @@ func (s *Service) recheck(ctx context.Context, id string) error {
 // background job because the new record must reference the recall's latest record, and the desk cannot fetch that
 // record during an outage.
 func (s *Service) remedyRecalls(ctx context.Context, id string) error {
-	for signed := true; signed; {
+	for changed := true; changed; {
 		history, err := s.settledHistory(ctx, id)
 		if history == nil {
 			return err
 		}
 		err = s.Submit.Transact(ctx, func(tx *submit.Tx) (err error) {
-			signed, err = signRemedies(tx, id, history.OpenRecalls())
+			changed, err = signRemedies(tx, id, history)
 			return err
 		})
 		if err != nil {
@@ -113,7 +113,7 @@ func (s *Service) remedyRecalls(ctx context.Context, id string) error {
 	return nil
 }
 
-func signRemedies(tx *submit.Tx, id string, recalls []readmodel.Recall) (signed bool, err error) {
+func signRemedies(tx *submit.Tx, id string, history *readmodel.History) (changed bool, err error) {
 	v, err := loadUnchecked(tx.Tx, id)
 	if err != nil || v.WorkID == 0 {
 		return false, err
@@ -121,12 +121,20 @@ func signRemedies(tx *submit.Tx, id string, recalls []readmodel.Recall) (signed 
 	if v.Work() == nil {
 		return false, v.Outcome.Err() // sending the refused work again also restarts this job
 	}
-	for _, recall := range recalls {
+	for _, recall := range history.RecallsToRemedy(v.Work().Leaf) {
 		i := slices.IndexFunc(v.Lines, func(line Line) bool { return line.Campaign == recall.Campaign })
 		step := "/recall-" + recall.Published
 		earlier := v.stepRecord(step)
 		overtaken := earlier != nil && earlier.State == submit.Refused && !bytes.Contains(earlier.Note, []byte(recall.Last))
 		if i < 0 || earlier != nil && !overtaken {
+			continue
+		}
+		if recall.AwaitsReopening { // the log would refuse the remedy until the manufacturer has acted
+			parked, err := jobs.Park(tx.Tx, history.Subject(), remedyJob, id)
+			if err != nil {
+				return false, err
+			}
+			changed = changed || parked
 			continue
 		}
 		if err := submit.Retract(tx.Tx, v.ID+step); err != nil {
@@ -140,7 +148,7 @@ func signRemedies(tx *submit.Tx, id string, recalls []readmodel.Recall) (signed 
 		if _, err := v.signStep(tx, closer, step, "visit.recall_remedied", entry); err != nil {
 			return false, err
 		}
-		signed = true
+		changed = true
 	}
-	return signed, nil
+	return changed, nil
 }
