@@ -51,9 +51,7 @@ func Reset(tx *store.Tx) error {
 	if err := dropVehicles(tx, "true"); err != nil {
 		return err
 	}
-	return errors.Join(
-		tx.Exec(`DELETE FROM campaigns`), tx.Exec(`DELETE FROM recall_corrections`), tx.SetSetting(cursorSetting, ""),
-	)
+	return errors.Join(tx.Exec(`DELETE FROM campaigns`), tx.SetSetting(cursorSetting, ""))
 }
 
 func (m *Model) setting(ctx context.Context, name string) (string, error) {
