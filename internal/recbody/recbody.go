@@ -90,3 +90,7 @@ func LinesOf(body jcs.Value) []Line {
 	}
 	return lines
 }
+
+// LineAmounts names the value to which a decision on a warranty claim commits if it reduces a line. The value lists the
+// approved amount of each line, such as "300.00 0.00", in the currency of the decision's value "amount".
+const LineAmounts = "line_amounts"

@@ -181,6 +181,7 @@ func (b *Brief) amounts(c *cases.Status) string {
 			}
 			what := map[string]string{
 				rectype.WarrantyClaim: "claimed", rectype.WarrantyPaymentRequested: "asked for",
+				rectype.WarrantyStatus: "approved", rectype.WarrantyAppealDecided: "approved on appeal",
 				rectype.WarrantyPaid: "paid", rectype.PartReturn: "credited",
 			}[r.Type]
 			shown = append(shown, strings.TrimSpace(b.Openings[i].Value+" "+what))

@@ -138,7 +138,7 @@ func TestConcurrentDecisions(t *testing.T) {
 
 	// A role cannot take a step by posting a form that it is not offered.
 	reception := p.manufacturer.Hire("Rex", authz.Reception)
-	reception.Post(p.fileClaim().Path, desktest.Set(slower, "id", drafts.NewID(p.log.Now()))).
+	reception.Post(p.fileClaim("duplicate", "yes").Path, desktest.Set(slower, "id", drafts.NewID(p.log.Now()))).
 		Shows(msg("case.moved_on"))
 	wantRows(t, p.manufacturer, 2, "records")
 }

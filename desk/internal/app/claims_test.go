@@ -92,9 +92,13 @@ func TestPartIsOrderedAndReturned(t *testing.T) {
 	financier := p.manufacturer.Hire("Fay", authz.Financier)
 	p.log.Reading(desktest.Lyon, p.vin, 48_210, 0)
 	claim := p.fileClaim().Path
-	takeStep(p.clerk, claim, "order", "part", "21010-4", "pieces", "0").
+	takeStep(p.clerk, claim, "order", "part", "21010-4").WantStatus(http.StatusUnprocessableEntity)
+	reported := []string{"part", "21010-4", "defect", "The seal is torn.", "file:specialist_report", evidencePDF}
+	takeStep(p.clerk, claim, "order", append(reported, "pieces", "0")...).
 		Shows(msg("part.invalid_quantity", "limit", "10,000"))
-	order := takeStep(p.clerk, claim, "order", "part", "21010-4").Shows(msg("case.kind.order"), "21010-4").Path
+	order := takeStep(p.clerk, claim, "order", reported...).Shows(msg("case.kind.order"), "21010-4").Path
+	p.support.Get(order).Shows("The seal is torn.", msg("document.kind.specialist_report")).Lacks(msg("part.reports_missing"))
+	p.clerk.Get(claim).Lacks(msg("part.report.help"))
 	takeStep(p.support, order, "part", "status", "ordered", "expected", p.day(9)).
 		Shows(msg("part.statement.status", "status", msg("case.state.ordered")), msg("part.statement.expected"))
 	takeStep(p.support, order, "part", "status", "shipped").
@@ -135,7 +139,7 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 	const script = `<script>alert(1)</script>`
 	fields := []string{
 		"broken", "It \u2069\u202eleaks. " + script, "group0", "cooling", "order", script, "failed", p.day(-10),
-		"work1", script, "group1", "other", "price1", "50",
+		"work1", script, "group1", "other", "price1", "50", "duplicate", "yes",
 	}
 	takeStep(p.clerk, link("claim"), "claim", append(fields, "along", "")...).Shows(msg("form.required"))
 	partlyApproved := func() string {
@@ -146,7 +150,7 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 		// The claim is assessed against the warranty that was in force on the day of the failure.
 		p.support.WaitFor("/cases", msg("vehicle.covered", "groups", msg("locale:code.cooling"))).
 			Shows(msg("claim.fact.mileage", "distance", "48,210 km"))
-		takeStep(p.support, filed.Path, "decide", "line0", "yes", "line1", "no", "why", "Not covered.").
+		takeStep(p.support, filed.Path, "decide", "line0", "yes", "line1", "no", "why", "Not covered.", "duplicate", "yes").
 			Shows(msg("claim.statement.approved_lines", "lines", "Pump (1,200.00 EUR)"),
 				msg("claim.statement.refused_lines"))
 		p.clerk.Get(filed.Path).Shows(msg("case.deadline.appeal")).Form("amount=1,200.00 EUR")
@@ -157,11 +161,11 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 
 	claim := partlyApproved()
 	takeStep(p.clerk, claim, "appeal", "why", "It is part of the pump.", "file:examination", evidencePDF)
-	takeStep(second, claim, "decide", "outcome", "partly", "reasons", "Half \u202eof it. "+script).
+	takeStep(second, claim, "decide", "outcome", "partly", "line1", "yes", "amount1", "25",
+		"reasons", "Half \u202eof it. "+script).
 		Shows(msg("case.appeal.outcome.partly"))
-	p.clerk.Get(claim).Form("amount=")
-	takeStep(p.clerk, claim, "report", "done", "Done.", "amount", "1225", "file:invoice", evidencePDF)
-	financier.Get(claim).Shows(msg("claim.approved.unknown"))
+	takeStep(p.clerk, claim, "report", "done", "Done.", "file:invoice", evidencePDF)
+	financier.Get(claim).Shows(msg("claim.approved", "amount", "1,225.00 EUR"))
 	for _, path := range []string{claim, claim + "/report"} {
 		if page := p.clerk.Get(path).Shows(script).Lacks("\u202e", "\u2069"); strings.Contains(page.HTML, script) {
 			t.Errorf("%s has unescaped text", path)
@@ -170,8 +174,9 @@ func TestClaimFromAVisitIsPartlyApproved(t *testing.T) {
 
 	claim = partlyApproved()
 	queried := takeStep(p.clerk, claim, "report", "done", "Done.", "amount", "12000", "file:invoice", evidencePDF).
-		WantStatus(http.StatusUnprocessableEntity).Shows(msg("claim.excess"))
-	sendCaseForm(p.clerk, claim, queried.Form("do=report"), "amount", "1250", "excess", "yes").WantStatus(http.StatusOK)
+		WantStatus(http.StatusUnprocessableEntity).Shows(msg("claim.excess.approved"))
+	sendCaseForm(p.clerk, claim, queried.Form("do=report"), "amount", "1250", "excess", "yes", "waive", "yes",
+		"duplicate", "yes").WantStatus(http.StatusOK)
 	takeStep(financier, claim, "pay").WantStatus(http.StatusUnprocessableEntity).
 		Shows(msg("claim.approved", "amount", "1,200.00 EUR"), msg("claim.invoiced", "amount", "1,250.00 EUR"))
 }
@@ -200,6 +205,7 @@ func TestErasedClaimContentDisappearsFromBothDesks(t *testing.T) {
 	filed := p.fileClaim("broken", "Odile Exemple heard a noise.")
 	p.garage.Drain()
 	p.support.Get(filed.Path).Shows("Odile", "186.40")
+	p.support.WaitFor("/claims", "186.40")
 	leaf := filed.Path[len(filed.Path)-64:]
 	listed, err := p.log.As(desktest.Lyon).Documents(t.Context(), leaf)
 	desktest.Must(t, err)
@@ -217,6 +223,7 @@ func TestErasedClaimContentDisappearsFromBothDesks(t *testing.T) {
 		u.Desk.Sync()
 		u.Get(filed.Path).Shows(msg("attachment.erased")).Lacks("Odile", "186.40")
 		u.Try(documentLink(filed, msg("document.kind.photo"))).WantStatus(http.StatusGone)
-		wantAbsentFromTables(t, u.Desk, "odile", "186.40")
+		desktest.Must(t, u.Desk.Cases.ReadClaims(t.Context()))
+		wantAbsentFromTables(t, u.Desk, "odile", "186.40", ":18640")
 	}
 }

@@ -19,6 +19,7 @@ type casePages struct{ *Area }
 func (p casePages) routes() []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /cases", authz.ViewCases, p.list),
+		ui.Handle("GET /claims", authz.ViewPrices, p.claims),
 		ui.Handle("GET /cases/{vin}/{case}", authz.ViewCases, ui.WithVIN(p.show)),
 		ui.Handle("POST /cases/{vin}/{case}", casework.HandleCases, ui.WithVIN(p.submit)).
 			WithUploads(maxCaseUpload).OnExpired(p.rescueDraft),
@@ -37,6 +38,7 @@ func (p casePages) list(r *ui.Request) error {
 	if err != nil {
 		return err
 	}
+	agenda.ShowMoney = r.Principal.Can(authz.ViewPrices)
 	if agenda.Closed, err = closedCases(r, p.Cases); err != nil {
 		return err
 	}
@@ -47,7 +49,7 @@ func caseRequest(r *ui.Request, vin string) casework.Request {
 	return casework.Request{
 		By: r.Principal, Printer: r.Printer, VIN: vin,
 		Case: r.PathValue("case"), Opening: r.PathValue("what"), Visit: r.URL.Query().Get("visit"),
-		Ground: r.URL.Query().Get("claim"), Targets: r.URL.Query()["target"],
+		Ground: r.URL.Query().Get("claim"), Targets: r.URL.Query()["target"], Difference: r.URL.Query().Get("difference"),
 	}
 }
 
@@ -96,6 +98,8 @@ func (p casePages) rescueDraft(r *ui.Request) (resumeURL string) {
 type caseView struct {
 	*casework.Page
 	Identity vehicles.Summary
+
+	Lines, Totals, OtherClaims ui.Table // only for a warranty claim
 }
 
 func (p casePages) render(r *ui.Request, result casework.Result) error {
@@ -121,7 +125,10 @@ func (p casePages) render(r *ui.Request, result casework.Result) error {
 		identity.Name = result.Page.Vehicle
 	}
 	identity.Known = true // the case was loaded from the vehicle's history
-	view := caseView{result.Page, identity}
+	view := caseView{Page: result.Page, Identity: identity, OtherClaims: relatedTable(result.Page.Related)}
+	if detail := result.Page.Case; detail != nil && detail.Claim != nil {
+		view.Lines, view.Totals = linesTable(detail.Claim), totalsOf(detail.Order, detail.Claim.Figures)
+	}
 	if r.Method != http.MethodPost {
 		return r.Render(http.StatusOK, page, view)
 	}

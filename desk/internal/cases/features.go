@@ -29,6 +29,7 @@ func Casework(a *Area) platform.Feature {
 		Name:        "cases/casework",
 		Permissions: []authz.Permission{authz.ViewCases, casework.HandleCases, authz.OpenCases},
 		Assets:      caseAssets,
+		Tasks:       []jobs.Task{{Name: "claims", Every: 5 * time.Second, Run: a.Cases.ReadClaims}},
 		Staff: platform.Site{
 			Menu: []ui.MenuItem{{
 				Position: 60, Section: "cases", Icon: "shield",

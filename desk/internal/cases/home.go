@@ -31,7 +31,7 @@ func (a *Area) todos(r *ui.Request) (ui.Todos, error) {
 		if !item.Own {
 			details = append(details, i18n.Raw(item.Opener))
 		}
-		details = append(details, item.Subject, i18n.Raw(cmp.Or(item.Vehicle, item.VIN)))
+		details = append(details, item.Subject, item.Money, i18n.Raw(cmp.Or(item.Vehicle, item.VIN)))
 		if item.Plate == "" && item.Vehicle != "" {
 			details = append(details, i18n.Raw(item.VIN))
 		}
@@ -85,7 +85,8 @@ func (a *Area) find(r *ui.Request, query, after string) (store.Page[ui.Hit], err
 	return ui.Hits(found, func(c readmodel.ListedCase) ui.Hit {
 		return ui.Hit{
 			Text:   i18n.Join(vehicles.CodeLabel("case.kind", c.Kind), i18n.Raw(c.Order)),
-			Detail: i18n.Join(i18n.Raw(cmp.Or(c.Vehicle, c.VIN)), i18n.Value(i18n.Date(c.Opened))), Plate: c.Plate,
+			Detail: i18n.Join(i18n.Raw(cmp.Or(c.Vehicle, c.VIN)), i18n.Value(i18n.Date(c.Opened)), casework.Summary(c.Figures)),
+			Plate:  c.Plate,
 			Status: ui.Cell{Tone: "none", Text: vehicles.CodeLabel("case.state", c.State)}, URL: casework.CasePath(c.VIN, c.ID),
 			Related: len(vins) > 0 && !search.Contains(c.Order, query),
 		}

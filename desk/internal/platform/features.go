@@ -34,7 +34,9 @@ func Submissions() Feature {
 		Permissions: []authz.Permission{authz.SignRecords},
 		Assets:      submissionAssets,
 		Data: privacy.Data{
-			Impersonal: []string{"vehicles", "cases", "case_steps", "known_cases", "replaced_leaves"},
+			Impersonal: []string{
+				"vehicles", "cases", "case_steps", "known_cases", "claims", "accepted_decisions", "replaced_leaves",
+			},
 			Unexported: map[string]string{
 				"drafts":        "a draft is a colleague's unfinished input",
 				"vehicle_terms": "it is a search index of exported data",

@@ -161,12 +161,18 @@ func lineOf(r *reporter, index int, line recbody.Line, later []*entry) lineView 
 			cover := cmp.Or(r.When(own.Get("covered").Int == 1, "dossier.covered"), r.T("dossier.not_covered"))
 			v.Assessed = clean(r.Labelled(cover, r.Code("code", own.Get("rule").Str)))
 		}
+		reduces := slices.ContainsFunc(e.rec.Commitments(), func(c record.Committed) bool { return c.Field == recbody.LineAmounts })
 		switch status := body.Get("status").Str; {
+		case reduces && own.Get("ok").Int == 1:
+			decision = "dossier.line.limited"
+		case reduces && own.Has("ok"):
+			decision = "dossier.line.reduced"
 		case own.Get("ok").Int == 1, !own.Has("ok") && status == "approved":
 			decision = "dossier.line.approved"
 		case own.Has("ok"), status == "refused":
 			decision = "dossier.line.refused"
-		case e.rec.Type == rectype.WarrantyAppealDecided && decision != "dossier.line.approved":
+		case e.rec.Type == rectype.WarrantyAppealDecided && decision != "dossier.line.approved" &&
+			(decision == "" || body.Get("outcome").Str != "upheld"):
 			decision = "dossier.appeal." + body.Get("outcome").Str
 		}
 	}

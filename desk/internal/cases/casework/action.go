@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -21,6 +22,8 @@ type action struct {
 
 	// build converts validated input into the records to sign.
 	build func(in input) ([]submit.Entry, form.Errors)
+	// local replaces build in an action that changes only the desk's database.
+	local func(*store.Tx) error
 }
 
 // entries validates the input and converts it into records.

@@ -31,7 +31,8 @@ type Item struct {
 	Opener  string       // legal name of the member that opened the case
 	Own     bool         // the host member opened the case
 	Subject i18n.Message // the order number and the matter, as far as the case states them
-	Facts   []form.Fact  // only for cases that await the user
+	Money   i18n.Message // the amounts of a warranty claim; empty unless the user may see prices
+	Facts   []form.Fact  // evidence for cases that await the user, and any warning about a claim's amounts
 
 	State           i18n.Message
 	Plate, Customer string // empty unless the user may see customers
@@ -49,7 +50,7 @@ func (s *Service) Agenda(ctx context.Context, by authz.Principal, mineAt, others
 	if err != nil {
 		return Agenda{}, err
 	}
-	s.cfg.Model.CatchUp(ctx)
+	s.catchUp(ctx)
 	actor := s.actor(ctx, by)
 	query := readmodel.CaseQuery{Scope: scope, Actor: actor.Actor, Roles: actor.Roles, Viewer: by}
 	for recordType := range actionBuilders {
@@ -80,13 +81,14 @@ func (s *Service) items(
 ) store.Page[Item] {
 	items := store.Page[Item]{Next: listed.Next}
 	for _, c := range listed.Items {
-		p := position{status: &c.Status, makers: c.Makers, parties: c.Parties, now: s.cfg.DB.Now()}
+		p := position{status: &c.Status, makers: c.Makers, parties: c.Parties, now: s.cfg.DB.Now(), accepted: c.Accepted}
 		item := Item{
 			NextStep: s.nextStep(ctx, p, p.turn(by, actor)),
 			URL:      CasePath(c.VIN, c.Status.Case), Kind: c.Status.Kind, Vehicle: c.VehicleName, VIN: c.VIN,
 			Opener:  s.cfg.Log.Member(ctx, c.Status.By.Member).LegalName,
 			Subject: subject(&c.Status), Own: actor != nil && c.Status.By.Member == actor.Member,
 			State: vehicles.CodeLabel("case.state", c.Status.State), Plate: c.Plate, Customer: c.Customer,
+			Money: Summary(c.Figures),
 		}
 		if item.NextStep == nil { // the appeal window has just expired, which closed the case
 			continue
@@ -96,6 +98,9 @@ func (s *Service) items(
 		}
 		if item.Mine && item.Kind == "warranty" {
 			item.Facts = append(item.Facts, warrantyFacts(c.Assessment)...)
+		}
+		if warning := Warning(c.Figures); !warning.IsZero() {
+			item.Facts = append(item.Facts, form.Fact{Tone: "warn", Text: warning})
 		}
 		items.Items = append(items.Items, item)
 	}

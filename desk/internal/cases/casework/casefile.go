@@ -17,7 +17,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/rectype"
-	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
@@ -30,8 +29,12 @@ import (
 type caseFile struct {
 	*cases.Status
 	history *readmodel.History
-	records []*record.Record         // in log order
-	amounts map[string]scalar.Amount // keyed by commitment; omits amounts that are erased or hidden from the user
+	records []*record.Record // in log order
+	values  disclosed
+
+	money    claimMoney     // only for a warranty claim
+	related  []RelatedClaim // likewise
+	accepted bool           // the member has chosen not to appeal
 
 	user     authz.Principal
 	printer  *i18n.Printer
@@ -43,38 +46,63 @@ type caseFile struct {
 
 func (s *Service) loadCase(ctx context.Context, r Request, draft url.Values) (*workspace, error) {
 	s.cfg.Model.Invalidate(r.VIN) // another member may have changed the case since it was cached
-	history, err := s.cfg.Model.CaseHistory(ctx, r.VIN)
+	history, status, err := s.findCase(ctx, r.VIN, r.Case)
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(history.Meaning.Cases, func(c cases.Status) bool { return c.Case == r.Case })
-	if i < 0 || stages[history.Meaning.Cases[i].Kind].names == nil {
-		return nil, store.ErrNotFound
-	}
 	c := &caseFile{
-		Status: &history.Meaning.Cases[i], history: history, records: recordsOf(history, r.Case),
+		Status: status, history: history, records: recordsOf(history, r.Case),
 		user: r.By, printer: r.Printer, draft: input{intake.Form{Values: draft}},
 		host: s.cfg.Log.Name(), currency: s.currency(ctx), now: s.cfg.DB.Now(),
 	}
 	if r.By.Can(authz.ViewPrices) {
-		if c.amounts, err = s.fetchAmounts(ctx, c.records); err != nil {
+		if c.values, err = s.fetchValues(ctx, c.records); err != nil {
 			return nil, err
 		}
 	}
+	c.accepted, err = store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (bool, error) {
+		return readmodel.DecisionAccepted(tx, c.Case)
+	})
+	if err != nil {
+		return nil, err
+	}
 	w := &workspace{history: history, subject: c.Subject, detail: c.describe()}
+	if c.Kind == "warranty" {
+		if err := s.loadClaim(ctx, c, w); err != nil {
+			return nil, err
+		}
+	}
 	if w.detail.Entries, err = s.correspondence(ctx, c); err != nil {
 		return nil, err
 	}
 	known := history.Response.Known
-	position := position{status: c.Status, makers: known.Makers, calendars: known.Calendars, now: c.now}
+	position := position{
+		status: c.Status, makers: known.Makers, calendars: known.Calendars, now: c.now, accepted: c.accepted,
+	}
 	position.parties = s.cfg.Model.Parties(ctx, c.Status, known.Makers, position.now.UnixMilli())
 	turn := position.turn(r.By, s.actor(ctx, r.By))
 	w.main, w.others = c.offer(turn)
 	w.detail.Next = s.nextStep(ctx, position, turn)
+	w.detail.Accepted = c.accepted && slices.ContainsFunc(turn.Also, c.isOpenAppeal)
 	if c.Kind == "dispute" {
 		c.hear(w.detail, turn)
 	}
 	return w, nil
+}
+
+// loadClaim adds the money and the vehicle's other claims.
+func (s *Service) loadClaim(ctx context.Context, c *caseFile, w *workspace) (err error) {
+	c.money = moneyOf(c.records, c.values)
+	c.currency = cmp.Or(c.money.Claimed.Amount.Currency, c.currency)
+	if c.related, err = s.relatedClaims(ctx, c.user, c.history, c.Case); err != nil {
+		return err
+	}
+	if c.State != "withdrawn" {
+		markDuplicates(c.related, c.By.Member, c.opening())
+	}
+	w.related = c.related
+	w.detail.Claim, err = s.describeClaim(ctx, c)
+	return err
 }
 
 func recordsOf(history *readmodel.History, caseID string) (records []*record.Record) {
@@ -92,7 +120,7 @@ func recordsOf(history *readmodel.History, caseID string) (records []*record.Rec
 // parallelFetches limits the concurrent requests to the log for one page.
 const parallelFetches = 4
 
-func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (map[string]scalar.Amount, error) {
+func (s *Service) fetchValues(ctx context.Context, records []*record.Record) (disclosed, error) {
 	var values []documents.Document
 	for _, r := range records {
 		values = append(values, documents.Of(r)...)
@@ -107,7 +135,7 @@ func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (m
 			opening, err := logclient.Call(ctx, s.cfg.Log, func(ctx context.Context, node *client.Client) (record.Opening, error) {
 				return documents.FetchValue(ctx, node, &values[i])
 			})
-			if logclient.IsUnavailable(err) {
+			if logclient.IsUnavailable(err) || err != nil && ctx.Err() != nil {
 				return err
 			}
 			if err == nil {
@@ -121,13 +149,11 @@ func (s *Service) fetchAmounts(ctx context.Context, records []*record.Record) (m
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	amounts := map[string]scalar.Amount{}
+	opened := disclosed{}
 	for _, opening := range openings {
-		if amount, ok := scalar.ParseAmount(opening.Value, ""); ok {
-			amounts[opening.Commitment] = amount
-		}
+		opened[opening.Commitment] = opening.Value
 	}
-	return amounts, nil
+	return opened, nil
 }
 
 // opening returns the body of the record that opened the case. It is empty if that record is withheld.
@@ -196,6 +222,9 @@ func (c *caseFile) offer(turn cases.Turn) (main *action, others []*action) {
 		if awaited && step.Type == rectype.WarrantyStatus {
 			others = append(others, c.alternativesToDecision()...)
 		}
+	}
+	if slices.ContainsFunc(steps, c.isOpenAppeal) && !c.accepted {
+		others = slices.Insert(others, 0, c.acceptDecision())
 	}
 	return main, append(others, c.partRequests()...)
 }

@@ -7,11 +7,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
-	"github.com/milepost-log/milepost/verify"
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
@@ -44,17 +43,12 @@ func TestTotalIsUnknownUnlessEveryAmountCounts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &caseFile{
-		Status:  &cases.Status{Case: verify.Hex([32]byte{})},
-		history: &readmodel.History{Results: []verify.Result{{Record: &record.Record{Body: body}}}},
-	}
-	for second, want := range map[string]bool{"5.00 EUR": true, "5.00 GBP": false, "erased": false} {
-		c.amounts = map[string]scalar.Amount{"a": {Hundredths: 100, Currency: "EUR"}}
-		if amount, ok := scalar.ParseAmount(second, ""); ok {
-			c.amounts["b"] = amount
-		}
-		if sum, known := c.total(allLines); known != want || known && sum.String() != "6.00 EUR" {
-			t.Errorf("with %s the total is %v, known %v", second, sum, known)
+	claim := []*record.Record{{Type: rectype.WarrantyClaim, Body: body}}
+	for second, want := range map[string]figure{
+		"5.00 EUR": {Amount: scalar.Amount{Hundredths: 600, Currency: "EUR"}}, "5.00 GBP": unknown, "": unknown,
+	} {
+		if got := moneyOf(claim, disclosed{"a": "1.00 EUR", "b": second}).Claimed; got != want {
+			t.Errorf("with %q the total is %v, want %v", second, got, want)
 		}
 	}
 }

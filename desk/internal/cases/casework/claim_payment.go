@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -14,45 +15,52 @@ import (
 	"github.com/milepost-log/milepost/verify/cases"
 )
 
-// approved returns the approved sum. The sum is unknown after a partly successful appeal, because that decision does
-// not list the approved lines.
-func (c *caseFile) approved() (sum scalar.Amount, known bool) {
-	selected := allLines
-	for _, r := range c.records {
-		onAppeal := r.Type == rectype.WarrantyAppealDecided
-		switch {
-		case r.Type == rectype.WarrantyStatus && r.Body.Get("status").Str == "partly":
-			selected = approvedLines(r.Body)
-		case onAppeal && r.Body.Get("outcome").Str == "partly":
-			return scalar.Amount{}, false
-		case onAppeal && r.Body.Get("outcome").Str == "granted":
-			selected = allLines
-		}
+// excess explains why a requested or paid amount is too high. It returns the zero message if the amount is within every
+// known limit.
+func excess(f readmodel.Figures, amount figure) i18n.Message {
+	switch {
+	case exceeds(amount, f.Approved):
+		return i18n.M("claim.excess.approved", "amount", amount.Amount, "limit", f.Approved.Amount)
+	case exceeds(amount, f.Claimed):
+		return i18n.M("claim.excess.claimed", "amount", amount.Amount, "limit", f.Claimed.Amount)
+	case exceeds(amount, f.Requested):
+		return i18n.M("claim.excess.requested", "amount", amount.Amount, "limit", f.Requested.Amount)
 	}
-	return c.total(selected)
+	return i18n.Message{}
+}
+
+// Warning returns the reason why a claim's payment, or else its request for payment, is too high. It returns the zero
+// message if neither is.
+func Warning(f readmodel.Figures) i18n.Message {
+	if problem := excess(f, f.Paid); !problem.IsZero() {
+		return problem
+	}
+	return excess(f, f.Requested)
 }
 
 func (c *caseFile) approvedFact() form.Fact {
-	if sum, known := c.approved(); known {
-		return form.Fact{Tone: "good", Text: i18n.M("claim.approved", "amount", sum)}
+	if c.money.Approved.Known() {
+		return form.Fact{Tone: "good", Text: i18n.M("claim.approved", "amount", c.money.Approved.Amount)}
 	}
 	return form.Fact{Tone: "warn", Text: i18n.M("claim.approved.unknown")}
 }
 
-func (c *caseFile) exceedsApproved(amount scalar.Amount) bool {
-	sum, known := c.approved()
-	return known && !amount.IsZero() && (amount.Currency != sum.Currency || amount.Hundredths > sum.Hundredths)
-}
-
-// amountFields returns the field for an invoiced or paid amount. If the amount exceeds the approved sum, it adds a
-// required confirmation field.
-func (c *caseFile) amountFields(initial scalar.Amount) []form.Field {
-	fields := []form.Field{
-		{Name: "amount", Kind: form.Money, Label: i18n.M("case.amount"), Value: c.printer.Money(initial), Required: true},
-	}
+// amountFields returns the field for an invoiced or paid amount. It adds a required confirmation if the amount is too
+// high or cannot be checked, and another if the same repair has been approved in a second claim.
+func (c *caseFile) amountFields(initial figure) []form.Field {
+	fields := []form.Field{{
+		Name: "amount", Kind: form.Money, Label: i18n.M("case.amount"), Value: c.printer.Money(initial.Amount), Required: true,
+	}}
 	typed, _ := c.draft.amount("amount", c.currency)
-	if c.exceedsApproved(cmp.Or(typed, initial)) {
-		fields = append(fields, required(checkbox("excess", i18n.M("claim.excess"), i18n.M("claim.excess.confirm"))))
+	problem := excess(c.money.Figures, figure{Amount: cmp.Or(typed, initial.Amount)})
+	if problem.IsZero() && !c.money.Approved.Known() {
+		problem = i18n.M("claim.excess.unchecked")
+	}
+	if !problem.IsZero() {
+		fields = append(fields, required(checkbox("excess", problem, i18n.M("claim.excess.confirm"))))
+	}
+	if slices.ContainsFunc(c.related, RelatedClaim.isApprovedDuplicate) {
+		fields = append(fields, required(duplicateField(c.related)))
 	}
 	return fields
 }
@@ -62,12 +70,11 @@ func committedAmount(amount scalar.Amount) []submit.Amount {
 }
 
 func (c *caseFile) requestPayment([]cases.Possible) *action {
-	sum, _ := c.approved()
 	return &action{
 		Spec: form.Spec{
 			Name: "bill", Title: i18n.M("case.task.warranty.payment_requested"), Submit: i18n.M("case.send"),
 			Facts:  []form.Fact{c.approvedFact()},
-			Fields: append(c.amountFields(sum), required(fileField("invoice", i18n.Message{}))),
+			Fields: append(c.amountFields(c.money.Approved), required(fileField("invoice", i18n.Message{}))),
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			amount, errs := in.amount("amount", c.currency)
@@ -79,6 +86,9 @@ func (c *caseFile) requestPayment([]cases.Possible) *action {
 }
 
 // reportRepair returns the action that reports a repair. The action also requests payment if the user may do so.
+//
+// The log accepts no appeal after the report. While an appeal is possible, the decision must therefore be accepted
+// first, by a user who may appeal.
 func (c *caseFile) reportRepair(steps []cases.Possible) *action {
 	spec := form.Spec{
 		Name: "report", Title: c.task(steps[0]), Submit: i18n.M("case.send"),
@@ -90,30 +100,35 @@ func (c *caseFile) reportRepair(steps []cases.Possible) *action {
 		entry.Letters = letter("job_report", in.text("done"))
 		return entry
 	}
-	if !c.user.CanSubmit(rectype.WarrantyPaymentRequested) {
-		return &action{Spec: spec, build: func(in input) ([]submit.Entry, form.Errors) { return single(report(in)) }}
+	a := &action{Spec: spec, build: func(in input) ([]submit.Entry, form.Errors) { return single(report(in)) }}
+	if c.user.CanSubmit(rectype.WarrantyPaymentRequested) {
+		invoice := c.requestPayment(nil)
+		a.Facts, a.Fields = invoice.Facts, append(a.Fields, invoice.Fields...)
+		a.build = func(in input) ([]submit.Entry, form.Errors) {
+			entries, errs := invoice.build(in)
+			return slices.Insert(entries, 0, report(in)), errs
+		}
 	}
-	invoice := c.requestPayment(nil)
-	spec.Facts, spec.Fields = invoice.Facts, append(spec.Fields, invoice.Fields...)
-	return &action{Spec: spec, build: func(in input) ([]submit.Entry, form.Errors) {
-		entries, errs := invoice.build(in)
-		return slices.Insert(entries, 0, report(in)), errs
-	}}
+	switch {
+	case c.accepted || !slices.ContainsFunc(c.Turn(nil, nil, c.now.UnixMilli()).Also, c.isOpenAppeal):
+	case c.user.CanSubmit(rectype.WarrantyAppealed):
+		a.Fields = append(a.Fields, required(checkbox("waive", i18n.M("claim.waive"), i18n.M("claim.waive.confirm"))))
+	default:
+		blocked := i18n.M("claim.waive.not_yours")
+		a.Facts = append(a.Facts, form.Fact{Tone: "warn", Text: i18n.M("claim.waive"), Detail: blocked})
+		a.build = func(input) ([]submit.Entry, form.Errors) { return invalid("", blocked) }
+	}
+	return a
 }
 
 func (c *caseFile) recordPayment(steps []cases.Possible) *action {
-	var request *record.Record
-	for _, r := range c.records {
-		if r.Type == rectype.WarrantyPaymentRequested {
-			request = r
-		}
-	}
-	if request == nil {
+	i := slices.IndexFunc(c.records, func(r *record.Record) bool { return r.Type == rectype.WarrantyPaymentRequested })
+	if i < 0 {
 		return nil
 	}
-	invoiced, fact := c.amounts[request.Body.Get("amount").Str], c.approvedFact()
-	if sum, _ := c.approved(); !invoiced.IsZero() && invoiced != sum {
-		fact.Tone, fact.Detail = "warn", i18n.M("claim.invoiced", "amount", invoiced)
+	invoiced, fact := c.money.Requested, c.approvedFact()
+	if invoiced.Known() && invoiced != c.money.Approved {
+		fact.Tone, fact.Detail = "warn", i18n.M("claim.invoiced", "amount", invoiced.Amount)
 	}
 	return &action{
 		Spec: form.Spec{
@@ -123,7 +138,7 @@ func (c *caseFile) recordPayment(steps []cases.Possible) *action {
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			paid, errs := c.amountWithinLimit(in)
 			entry := c.entry(rectype.WarrantyPaid)
-			entry.Refs, entry.Amounts = []string{verify.Hex(request.Hash)}, committedAmount(paid)
+			entry.Refs, entry.Amounts = []string{verify.Hex(c.records[i].Hash)}, committedAmount(paid)
 			return []submit.Entry{entry}, errs
 		},
 	}

@@ -19,7 +19,9 @@ type Detail struct {
 	Order    string // order number given by the member that opened the case, if any
 	Stages   []Stage
 	Next     *NextStep // nil if the case is closed
+	Accepted bool      // the member has accepted the decision, but could still appeal
 	Entries  []Entry
+	Claim    *ClaimDetail    // only for warranty claims
 	Hearing  *Hearing        // only for disputes
 	Plot     *vehicles.Chart // only for cases about mileage
 	Readings []Reading       // only for cases about mileage, newest first

@@ -4,6 +4,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -77,6 +79,24 @@ func (c *caseFile) appeal(steps []cases.Possible) *action {
 			entry.Letters = letter("justification", in.text("why"))
 			return single(entry)
 		},
+	}
+}
+
+// isOpenAppeal reports whether a step is an appeal whose deadline has not passed.
+func (c *caseFile) isOpenAppeal(step cases.Possible) bool {
+	return isAppeal(step) && step.Until >= c.now.UnixMilli()
+}
+
+func isAppeal(step cases.Possible) bool {
+	return step.Type == rectype.WarrantyAppealed || step.Type == rectype.DisputeAppealed
+}
+
+func (c *caseFile) acceptDecision() *action {
+	return &action{
+		Spec: form.Spec{
+			Name: "accept", Title: i18n.M("case.accept"), Submit: i18n.M("case.accept"), Footnote: i18n.M("case.accept.effect"),
+		},
+		local: func(tx *store.Tx) error { return readmodel.AcceptDecision(tx, c.Case) },
 	}
 }
 

@@ -50,6 +50,7 @@ type position struct {
 	parties   []readmodel.Party
 	calendars []cases.Calendar // nil in lists of cases, because lists do not explain their deadlines
 	now       time.Time
+	accepted  bool // the member has chosen not to appeal
 }
 
 // turn returns the steps that both the log's rules and the user's role allow.
@@ -66,8 +67,14 @@ func (p position) turn(user authz.Principal, actor *cases.Actor) cases.Turn {
 func (s *Service) nextStep(ctx context.Context, p position, turn cases.Turn) *NextStep {
 	asOf := p.now.UnixMilli()
 	awaited := readmodel.Awaited(turn, asOf)
+	if p.accepted {
+		awaited = slices.DeleteFunc(awaited, isAppeal)
+	}
 	next := &NextStep{Mine: len(awaited) > 0}
 	if !next.Mine {
+		if p.accepted && p.status.State == "refused" { // nobody else can appeal
+			return nil
+		}
 		turn = p.status.Turn(nil, p.makers, asOf)
 		if awaited = append(readmodel.Awaited(turn, asOf), turn.Later...); len(awaited) == 0 {
 			return nil

@@ -23,8 +23,11 @@ type opening struct {
 	history  *readmodel.History
 	visit    *visits.Visit // empty unless the user opened the form from a workshop visit
 	draft    url.Values
-	ground   string   // preselected in a dispute; may be empty
-	targets  []string // likewise
+	ground   string         // preselected in a dispute; may be empty
+	targets  []string       // likewise
+	related  []RelatedClaim // only for a claim
+	order    string         // likewise: the initial order number
+	lines    []initialLine  // likewise: the initial lines
 	printer  *i18n.Printer
 	members  []*client.MemberAnswer
 	host     string
@@ -40,6 +43,9 @@ var openers = map[string]func(*opening) *action{
 }
 
 func (s *Service) loadOpening(ctx context.Context, r Request, draft url.Values) (*workspace, error) {
+	if r.Opening == "claim" {
+		s.cfg.Model.Invalidate(r.VIN) // a colleague may just have claimed the same repair
+	}
 	history, err := s.cfg.Model.History(ctx, r.VIN)
 	if err != nil {
 		return nil, err
@@ -61,11 +67,16 @@ func (s *Service) loadOpening(ctx context.Context, r Request, draft url.Values) 
 			o.visit = visit
 		}
 	}
+	if r.Opening == "claim" {
+		if err := s.prepareClaim(ctx, r, o); err != nil {
+			return nil, err
+		}
+	}
 	main := openers[r.Opening](o)
 	if o.visit.ID != "" {
 		main.Fields = append(main.Fields, form.Field{Name: "visit", Kind: form.Hidden, Value: o.visit.ID})
 	}
-	return &workspace{history: history, main: main}, nil
+	return &workspace{history: history, main: main, related: o.related}, nil
 }
 
 // readingOptions returns one form option for each of the vehicle's readings, newest first.

@@ -7,6 +7,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/intake"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -20,7 +21,7 @@ const maxQuantity = 10_000
 func (c *caseFile) partRequests() []*action {
 	switch {
 	case c.By.Member != c.host:
-	case c.Kind == "warranty" && c.Open && c.user.CanSubmit(rectype.PartOrder):
+	case c.Kind == "warranty" && c.Open && c.State != "refused" && c.user.CanSubmit(rectype.PartOrder):
 		return []*action{c.orderPart()}
 	case c.Kind == "order" && c.State == "received" && c.user.CanSubmit(rectype.PartReturn):
 		return []*action{c.returnPart()}
@@ -28,16 +29,41 @@ func (c *caseFile) partRequests() []*action {
 	return nil
 }
 
+// missingReports returns the kinds of report that a part order needs, but that neither the claim with the given ID nor
+// its other orders contain.
+func (c *caseFile) missingReports(claim string) []string {
+	missing := []string{"defect_report", "specialist_report"}
+	for _, status := range c.history.Meaning.Cases {
+		if status.Case != claim && (status.Kind != "order" || status.About != claim) {
+			continue
+		}
+		for _, r := range recordsOf(c.history, status.Case) {
+			for _, file := range r.Attachments() {
+				missing = slices.DeleteFunc(missing, func(kind string) bool { return kind == file.Kind })
+			}
+		}
+	}
+	return missing
+}
+
 func (c *caseFile) orderPart() *action {
+	var reports []form.Field
+	for _, kind := range c.missingReports(c.Case) {
+		field := fileField(kind, i18n.M("part.report.help"))
+		if kind == "defect_report" {
+			field.Name, field.Kind = "defect", form.TextArea
+		}
+		reports = append(reports, required(field))
+	}
 	return &action{
 		Spec: form.Spec{
 			Name: "order", Title: i18n.M("part.order"), Submit: i18n.M("case.send"),
-			Fields: []form.Field{
+			Fields: append([]form.Field{
 				{Name: "part", Kind: form.Text, Label: i18n.M("part.number"), Required: true},
 				{Name: "pieces", Kind: form.Text, Label: i18n.M("part.quantity"), Required: true, Value: "1"},
 				checkbox("unique", i18n.M("part.unique"), i18n.M("part.unique.statement")),
 				fileField("technical_description", i18n.M("part.drawing")),
-			},
+			}, reports...),
 		},
 		build: func(in input) ([]submit.Entry, form.Errors) {
 			quantity, ok := scalar.ParseWhole(in.text("pieces"))
@@ -50,7 +76,7 @@ func (c *caseFile) orderPart() *action {
 			part, errs := in.identifier("part")
 			body := jcs.Make(text("status", "requested"), text("claim_case", c.Case), text("part_no", part),
 				number("quantity", quantity), boolean("unique", in.has("unique")))
-			return []submit.Entry{{Type: rectype.PartOrder, Body: body}}, errs
+			return []submit.Entry{{Type: rectype.PartOrder, Body: body, Letters: letter("defect_report", in.text("defect"))}}, errs
 		},
 	}
 }
@@ -100,8 +126,13 @@ func (c *caseFile) updatePart(steps []cases.Possible) *action {
 	if slices.Contains(statuses, "credited") {
 		fields = append(fields, form.Field{Name: "amount", Kind: form.Money, Label: i18n.M("case.amount"), Required: true})
 	}
+	var facts []form.Fact
+	if missing := c.missingReports(c.About); slices.Contains(statuses, "ordered") && len(missing) > 0 {
+		documents := vehicles.CodeLabels("document.kind", missing)
+		facts = []form.Fact{{Tone: "warn", Text: i18n.M("part.reports_missing", "documents", documents)}}
+	}
 	return &action{
-		Spec:  form.Spec{Name: "part", Title: i18n.M("part.update"), Submit: i18n.M("case.send"), Fields: fields},
+		Spec:  form.Spec{Name: "part", Title: i18n.M("part.update"), Submit: i18n.M("case.send"), Facts: facts, Fields: fields},
 		build: func(in input) ([]submit.Entry, form.Errors) { return c.buildPartStatus(steps[0].Type, in) },
 	}
 }

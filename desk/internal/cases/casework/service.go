@@ -50,15 +50,15 @@ type Request struct {
 	Opening string // if Case is empty, the kind of case to open: "claim", "wrong" (a correction) or "dispute"
 	Visit   string // optional ID of a visit, used to prefill the form that opens a case
 
+	Difference string // optional ID of a claim whose reductions prefill the form for a new claim
+
 	// Ground and Targets prefill the form for a new dispute; see DisputePath.
 	Ground  string
 	Targets []string
 }
 
 // CasePath returns the escaped URL path of a case.
-func CasePath(vin, id string) string {
-	return "/cases/" + url.PathEscape(vin) + "/" + url.PathEscape(id)
-}
+func CasePath(vin, id string) string { return readmodel.CasePath(vin, id) }
 
 // DisputePath returns the address of the form for a new dispute, with a ground and some entries preselected. The
 // ground may be empty.
@@ -111,12 +111,13 @@ type Result struct {
 // Page holds the data for a page that shows an existing case or the form for a new case.
 type Page struct {
 	VIN     string
-	Vehicle string      // make and model, or the VIN
-	Partial bool        // the member may read only this case, not the vehicle's history
-	Case    *Detail     // nil on the form for a new case
-	Main    *form.View  // the step that awaits the user; nil if there is none
-	Others  []form.View // optional steps
-	Errors  form.Errors // validation errors in the submitted form
+	Vehicle string         // make and model, or the VIN
+	Partial bool           // the member may read only this case, not the vehicle's history
+	Case    *Detail        // nil on the form for a new case
+	Main    *form.View     // the step that awaits the user; nil if there is none
+	Others  []form.View    // optional steps
+	Related []RelatedClaim // for a warranty claim, the vehicle's other claims
+	Errors  form.Errors    // validation errors in the submitted form
 
 	// Obsolete is true if the user's draft is for a step that the case no longer allows. The Typed field then holds
 	// the text of the draft.
@@ -129,6 +130,7 @@ type workspace struct {
 	history *readmodel.History
 	subject string // history in which the case's records are stored; empty for a new case
 	detail  *Detail
+	related []RelatedClaim
 	main    *action
 	others  []*action
 }
@@ -164,7 +166,9 @@ func (s *Service) present(r Request, w *workspace, in input, errs form.Errors) R
 		}
 		return (&intake.Form{Values: a.initial}).View(a.Spec, s.cfg.DB.Now())
 	}
-	p := &Page{VIN: r.VIN, Vehicle: w.history.Title(), Partial: w.history.Partial, Case: w.detail, Errors: errs}
+	p := &Page{
+		VIN: r.VIN, Vehicle: w.history.Title(), Partial: w.history.Partial, Case: w.detail, Related: w.related, Errors: errs,
+	}
 	if w.main != nil {
 		p.Main = new(view(w.main))
 	}

@@ -2,6 +2,7 @@ package casework
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -11,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/cases"
 )
 
 // statements presents a record as its author's contribution to the case's correspondence, one line per message. Unlike
@@ -18,13 +20,13 @@ import (
 func (c *caseFile) statements(r *record.Record) []i18n.Message {
 	body := r.Body
 	lines := c.mainStatements(r)
-	if amount, ok := c.amounts[body.Get("amount").Str]; ok {
-		lines = append(lines, i18n.M("case.statement.amount", "amount", amount))
+	if amount := c.values.figure(body.Get("amount").Str); amount.Known() {
+		lines = append(lines, i18n.M("case.statement.amount", "amount", amount.Amount))
 	}
 	if body.Has("expected") {
 		lines = append(lines, i18n.M("part.statement.expected", "day", i18n.Day(body.Get("expected").Str)))
 	}
-	if reason := body.Get("reason").Str; reason != "" && reason != "see_letter" {
+	if reason := body.Get("reason").Str; reason != "" && reason != "see_letter" && !c.needsNoCover(reason) {
 		lines = append(lines, i18n.M("case.statement.reason", "reason", vehicles.CodeLabel("case.reason", reason)))
 	}
 	return lines
@@ -39,7 +41,7 @@ func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
 	case rectype.WarrantyAssessed:
 		return c.assessmentStatements(body)
 	case rectype.WarrantyStatus:
-		return c.claimStatusStatements(body)
+		return c.claimStatusStatements(r)
 	case rectype.DisputeOpened, rectype.DisputeDecided, rectype.DisputeAppealDecided:
 		return c.disputeStatements(body)
 	case rectype.CorrectionRequested, rectype.CorrectionDecided:
@@ -48,6 +50,9 @@ func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
 		statement = i18n.M("claim.statement.claimed", "lines", c.describeLines(allLines))
 	case rectype.WarrantyAppealDecided:
 		statement = vehicles.CodeLabel("case.appeal.outcome", body.Get("outcome").Str)
+		if body.Get("outcome").Str == "partly" {
+			return append([]i18n.Message{statement}, c.awardStatements(r)...)
+		}
 	case rectype.DisputeAnswered:
 		statement = vehicles.CodeLabel("dispute.position", body.Get("position").Str)
 	case rectype.RecordReattributed:
@@ -66,19 +71,18 @@ func (c *caseFile) mainStatements(r *record.Record) []i18n.Message {
 	return []i18n.Message{statement}
 }
 
-func (c *caseFile) claimStatusStatements(body jcs.Value) []i18n.Message {
+func (c *caseFile) claimStatusStatements(r *record.Record) []i18n.Message {
+	body := r.Body
 	status := body.Get("status").Str
 	switch status {
 	case "more_info":
 		missing := vehicles.CodeLabels("document.kind", body.Get("missing").Strings())
 		return []i18n.Message{i18n.M("claim.statement.missing", "documents", missing)}
 	case "partly":
-		approved := approvedLines(body)
-		return []i18n.Message{
-			i18n.M("claim.statement.approved_lines", "lines", c.describeLines(approved)),
-			i18n.M("claim.statement.refused_lines", "lines", c.describeLines(func(line int) bool {
-				return !approved(line)
-			})),
+		return append([]i18n.Message{i18n.M("claim.status.partly")}, c.awardStatements(r)...)
+	case "approved":
+		if total := c.money.awards[r.Hash].total; total != c.money.Claimed || total.Unknown && len(r.Commitments()) > 0 {
+			return c.awardStatements(r)
 		}
 	}
 	lines := []i18n.Message{vehicles.CodeLabel("claim.status", status)}
@@ -86,6 +90,37 @@ func (c *caseFile) claimStatusStatements(body jcs.Value) []i18n.Message {
 		lines = append(lines, i18n.M("claim.statement.cover", "day", i18n.Day(ends)))
 	}
 	return lines
+}
+
+// needsNoCover reports whether a reason only notes that no warranty applies to a claim for recall work.
+func (c *caseFile) needsNoCover(reason string) bool {
+	return reason == "no_cover" && !slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.Outcome == "refused" }) &&
+		!slices.ContainsFunc(c.claimLines(), func(line jcs.Value) bool { return !line.Has("campaign") })
+}
+
+// awardStatements lists the lines that a decision approves, reduces and refuses. It omits lines with an unknown result.
+func (c *caseFile) awardStatements(decision *record.Record) (statements []i18n.Message) {
+	var approved, reduced, refused []i18n.Message
+	for i, amount := range c.money.awards[decision.Hash].lines {
+		switch claimed := c.money.claimed[i]; {
+		case amount.Unknown && !approves(decision.Body, i):
+		case isNothing(amount) && !approves(decision.Body, i):
+			refused = append(refused, c.describeLine(i))
+		case amount.Known() && amount != claimed:
+			reduced = append(reduced, i18n.M("claim.statement.reduced_line", "line", c.describeLine(i), "amount", amount.Amount))
+		case amount.Unknown:
+			approved = append(approved, describeWork(c.claimLines()[i]))
+		default:
+			approved = append(approved, c.describeLine(i))
+		}
+	}
+	if len(approved) > 0 {
+		statements = append(statements, i18n.M("claim.statement.approved_lines", "lines", approved))
+	}
+	if statements = append(statements, reduced...); len(refused) > 0 {
+		statements = append(statements, i18n.M("claim.statement.refused_lines", "lines", refused))
+	}
+	return statements
 }
 
 func (c *caseFile) correctionStatements(body jcs.Value) []i18n.Message {
@@ -157,8 +192,8 @@ func (c *caseFile) describeLines(selected func(line int) bool) (lines []i18n.Mes
 // describeLine describes a line of the claim, with its amount if the user may see it.
 func (c *caseFile) describeLine(i int) i18n.Message {
 	line := c.claimLines()[i]
-	if amount, ok := c.amounts[line.Get("cost").Str]; ok {
-		return i18n.M("claim.line", "work", describeWork(line), "amount", amount)
+	if amount := c.money.claimed[i]; amount.Known() {
+		return i18n.M("claim.line", "work", describeWork(line), "amount", amount.Amount)
 	}
 	return describeWork(line)
 }

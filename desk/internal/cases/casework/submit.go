@@ -113,6 +113,12 @@ func (s *Service) process(ctx context.Context, sub *submission) (Result, error) 
 	if len(sub.in.Errors) > 0 || sub.in.Values.Has("more") {
 		return s.present(sub.Request, w, sub.in, sub.in.Errors), nil
 	}
+	if act.local != nil {
+		change := sub.change()
+		change.Detail = act.Name
+		err := s.cfg.Submit.Commit(ctx, change, func(writer *submit.Writer) error { return act.local(writer.Tx) })
+		return Result{Status: Accepted, URL: sub.path()}, err
+	}
 	entries, errs := act.entries(sub.in)
 	if len(errs) > 0 {
 		return s.present(sub.Request, w, sub.in, errs), nil
@@ -170,6 +176,9 @@ func (s *Service) await(ctx context.Context, sub *submission) (Result, error) {
 	outcome, err := s.cfg.Submit.Await(ctx, sub.in.ID)
 	if err != nil {
 		return Result{}, err
+	}
+	if len(outcome.Records) == 0 { // a local action was repeated
+		return Result{Status: Accepted, URL: sub.path()}, nil
 	}
 	if outcome.Has(submit.Refused) {
 		if err := s.cfg.DB.Update(ctx, sub.in.Reopen); err != nil {

@@ -24,7 +24,9 @@ type Case struct {
 	Parties    []Party      `json:"parties"`
 	Assessment Assessment   `json:"assessment"`
 
-	VehicleName, Plate, Customer string `json:"-"` // filled in by ListCases
+	VehicleName, Plate, Customer string  `json:"-"` // filled in by ListCases
+	Accepted                     bool    `json:"-"` // likewise; see AcceptDecision
+	Figures                      Figures `json:"-"` // likewise, for a warranty claim and a user who may see prices
 }
 
 // indexedCase is a case together with the values that are used to filter and sort lists of cases.
@@ -124,6 +126,22 @@ func (c *indexedCase) insert(tx *store.Tx) error {
 	return nil
 }
 
+// Conditions on a row of the table cases. Only the claimant can appeal against a refusal, so its acceptance ends the case.
+const (
+	accepted        = `EXISTS (SELECT 1 FROM accepted_decisions a WHERE a.case_id = cases.id)`
+	acceptedRefusal = `(` + accepted + ` AND detail ->> '$.status.state' = 'refused')`
+)
+
+// AcceptDecision notes that the member does not intend to appeal in a case, so that lists stop waiting for the appeal.
+func AcceptDecision(tx *store.Tx, id string) error {
+	return tx.Exec(`INSERT OR IGNORE INTO accepted_decisions (case_id) VALUES (?)`, id)
+}
+
+// DecisionAccepted reports whether AcceptDecision was called for a case.
+func DecisionAccepted(tx *store.Tx, id string) (bool, error) {
+	return store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM accepted_decisions WHERE case_id = ?)`, id)
+}
+
 // CaseQuery selects the open cases that await a user, or those that await others.
 type CaseQuery struct {
 	Scope authz.Scope
@@ -143,12 +161,13 @@ func ListCases(tx *store.Tx, q CaseQuery) (store.Page[Case], error) {
 	columns := VehicleColumns(q.Viewer)
 	columns["state"], columns["due"] = "(detail ->> '$.status.state')", "due"
 	return store.List(tx, scanCase, store.Query{
-		Select: "detail, " + columns.Select(),
+		Select: "detail, " + accepted + ", " + figuresColumn(q.Viewer, "cases.id") + ", " + columns.Select(),
 		From:   "cases" + JoinVehicle("cases.vin"),
-		Where: inScope + ` AND ? = EXISTS (
+		Where: inScope + ` AND NOT ` + acceptedRefusal + ` AND ? = EXISTS (
 			SELECT 1 FROM case_steps
 			WHERE case_id = cases.id
 				AND +type IN (SELECT value FROM json_each(?))
+				AND NOT (type LIKE '%.appealed/%' AND ` + accepted + `)
 				AND (role = '' OR role IN (SELECT value FROM json_each(?)))
 				AND ? NOT IN (SELECT value FROM json_each(barred)))`,
 		Args:  append(args, q.Mine, store.JSON(&q.Types), store.JSON(&q.Roles), q.Actor),
@@ -158,7 +177,7 @@ func ListCases(tx *store.Tx, q CaseQuery) (store.Page[Case], error) {
 }
 
 func scanCase(row store.Row) (c Case, err error) {
-	err = row.Scan(store.JSON(&c), &c.VehicleName, &c.Plate, &c.Customer)
+	err = row.Scan(store.JSON(&c), &c.Accepted, store.JSON(&c.Figures), &c.VehicleName, &c.Plate, &c.Customer)
 	return c, err
 }
 

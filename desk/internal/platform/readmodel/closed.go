@@ -1,6 +1,7 @@
 package readmodel
 
 import (
+	"net/url"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -17,6 +18,13 @@ type ListedCase struct {
 	Opened      time.Time
 
 	Vehicle, Plate, Customer string
+
+	Figures // empty except for a warranty claim and a user who may see prices
+}
+
+// CasePath returns the escaped URL path of a case.
+func CasePath(vin, id string) string {
+	return "/cases/" + url.PathEscape(vin) + "/" + url.PathEscape(id)
 }
 
 // noteCases stores the latest state of a vehicle's cases, because nodes stop listing a case a month after it ends.
@@ -27,6 +35,9 @@ func noteCases(tx *store.Tx, vin string, all []cases.Status) error {
 		}
 		err := tx.Exec(`INSERT OR REPLACE INTO known_cases (id, vin, kind, state, order_no, opened)
 			VALUES (?, ?, ?, ?, ?, ?)`, status.Case, vin, status.Kind, status.State, status.Order, status.Opened)
+		if err == nil && status.Kind == "warranty" {
+			err = noteClaim(tx, vin, &status)
+		}
 		if err != nil {
 			return err
 		}
@@ -36,7 +47,7 @@ func noteCases(tx *store.Tx, vin string, all []cases.Status) error {
 
 // ListClosedCases returns a page of closed cases, most recently opened first.
 func ListClosedCases(tx *store.Tx, by authz.Principal, after string) (store.Page[ListedCase], error) {
-	return listKnownCases(tx, by, after, "k.id NOT IN (SELECT id FROM cases)")
+	return listKnownCases(tx, by, after, "(k.id NOT IN (SELECT id FROM cases WHERE NOT "+acceptedRefusal+"))")
 }
 
 // minReference is the number of digits that a search needs to find a case by the start of its ID.
@@ -70,13 +81,15 @@ func listKnownCases(tx *store.Tx, by authz.Principal, after, condition string, v
 	}
 	inScope, args := scope.SQL("k.vin")
 	scan := func(row store.Row) (c ListedCase, err error) {
-		err = row.Scan(&c.ID, &c.VIN, &c.Kind, &c.State, &c.Order, &c.Opened, &c.Vehicle, &c.Plate, &c.Customer)
+		err = row.Scan(&c.ID, &c.VIN, &c.Kind, &c.State, &c.Order, &c.Opened, store.JSON(&c.Figures),
+			&c.Vehicle, &c.Plate, &c.Customer)
 		return c, err
 	}
 	return store.List(tx, scan, store.Query{
-		Select: "k.id, k.vin, k.kind, k.state, k.order_no, k.opened, " + VehicleColumns(by).Select(),
-		From:   "known_cases k" + JoinVehicle("k.vin"),
-		Where:  inScope + " AND " + condition, Args: append(args, values...),
+		Select: "k.id, k.vin, k.kind, k.state, k.order_no, k.opened, " + figuresColumn(by, "k.id") + ", " +
+			VehicleColumns(by).Select(),
+		From:  "known_cases k" + JoinVehicle("k.vin"),
+		Where: inScope + " AND " + condition, Args: append(args, values...),
 		Key: []string{"k.opened", "k.id"}, Descending: true, After: after,
 	})
 }

@@ -159,6 +159,7 @@ func dropVehicles(tx *store.Tx, condition string, args ...any) error {
 	for _, statement := range []string{
 		`DELETE FROM vehicles WHERE NOT local AND ` + condition,
 		`DELETE FROM known_cases WHERE ` + condition,
+		`DELETE FROM claims WHERE ` + condition,
 		`DELETE FROM cases WHERE ` + condition,
 		`DELETE FROM vehicle_facts WHERE ` + condition,
 		`DELETE FROM vehicle_terms WHERE field = '` + string(search.Name) + `'

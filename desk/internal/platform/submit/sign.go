@@ -38,11 +38,15 @@ type Entry struct {
 type Amount struct {
 	Field string // such as "cost"
 	Value string // such as "312.40 EUR"
-	Line  int    // index into the body's lines, or NoLine
+	Line  int    // index into the body's lines, NoLine or Envelope
 }
 
 // NoLine is the value of Amount.Line for an amount that belongs to the whole record instead of a line item.
 const NoLine = -1
+
+// Envelope is the value of Amount.Line for an amount that the body has no field for. The commitment is added to the
+// record's list "personal", which every record type has.
+const Envelope = -2
 
 // Tx is a write transaction to which changes can be applied.
 type Tx struct {
@@ -68,8 +72,11 @@ func (w *Writer) Sign(entry Entry) (Record, error) {
 	}
 	id := recordID(w.change.FormID, w.signed)
 	w.signed++
-	openings := entry.commitAmounts(id)
+	openings, outside := entry.commitAmounts(id)
 	text, err := w.service.recordText(w.change.By, entry, id, w.Now().In(w.zone))
+	if err == nil && len(outside) > 0 {
+		text, err = record.Commit(text, outside...)
+	}
 	if err != nil {
 		return Record{}, err
 	}
@@ -136,22 +143,26 @@ func (w *Writer) attach(text, id string, entry Entry) (_ string, files []attachm
 	return text, files, err
 }
 
-// commitAmounts computes a commitment for each amount, adds it to the record's body, and returns the openings.
-func (e *Entry) commitAmounts(recordID string) (openings []record.Opening) {
+// commitAmounts computes a commitment for each amount, adds it to the record's body, and returns the openings. The
+// second result repeats those that belong in the envelope instead.
+func (e *Entry) commitAmounts(recordID string) (openings, outside []record.Opening) {
 	for _, amount := range e.Amounts {
 		var key record.CommitmentKey
 		rand.Read(key[:])
 		opening := record.NewOpening(key, recordID, amount.Field, amount.Value)
 		openings = append(openings, opening)
-		if amount.Line == NoLine {
+		switch amount.Line {
+		case Envelope:
+			outside = append(outside, opening)
+		case NoLine:
 			e.Body = e.Body.With(amount.Field, jcs.Text(opening.Commitment))
-			continue
+		default:
+			lines := slices.Clone(e.Body.Get("lines").List)
+			lines[amount.Line] = lines[amount.Line].With(amount.Field, jcs.Text(opening.Commitment))
+			e.Body = e.Body.With("lines", jcs.Array(lines...))
 		}
-		lines := slices.Clone(e.Body.Get("lines").List)
-		lines[amount.Line] = lines[amount.Line].With(amount.Field, jcs.Text(opening.Commitment))
-		e.Body = e.Body.With("lines", jcs.Array(lines...))
 	}
-	return openings
+	return openings, outside
 }
 
 func (s *Service) recordText(by authz.Principal, entry Entry, id string, now time.Time) (string, error) {
