@@ -102,7 +102,12 @@ func TestAnAnalystWorksThroughAList(t *testing.T) {
 	if values := dispute.Form("do=dispute"); values.Get("claim") != "rolled_back" || !slices.Contains(values["targets"], sale) {
 		t.Errorf("the dispute is prefilled with %v", values)
 	}
+	analyst.Get(list).Lacks(msg("investigation.disputed"))
 	opened := send(analyst, dispute, "dispute", "for", "self", "arbitrator", desktest.Arbitration)
+	settle(desk)
+	worklist := analyst.Get(list)
+	worklist.Row(vin(2)).Shows(msg("investigation.disputed"))
+	worklist.Row(vin(3)).Lacks(msg("investigation.disputed"))
 	analyst.Get(finding.Path).Section(msg("investigation.disputes")).URL("^" + opened.Path + "$")
 
 	send(analyst, open, "delete").WantStatus(http.StatusUnprocessableEntity)

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/internal/media"
 )
 
@@ -53,10 +54,8 @@ func (p ticketsPage) list(r *ui.Request, onlyOpen bool, cursorParam string) (ui.
 	tickets, err := p.Help.Tickets(r.Context(), r.Principal, onlyOpen, r.Sort(cursorParam), r.FormValue(cursorParam))
 	list := ui.NewTable(r.Pager(cursorParam, tickets.Next),
 		i18n.M("ticket.subject"), i18n.M("ticket.priority"), i18n.M("column.state"))
-	if onlyOpen || r.Principal.Client != 0 {
-		for i, name := range []string{"subject", "priority", "state"} {
-			r.MakeSortable(&list.Columns[i], cursorParam, name)
-		}
+	for i, name := range []string{"subject", "priority", "state"} {
+		r.MakeSortable(&list.Columns[i], cursorParam, name)
 	}
 	for _, ticket := range tickets.Items {
 		list.Rows = append(list.Rows, []ui.Cell{
@@ -81,12 +80,16 @@ func (p threadPage) Render(r *ui.Request, errs form.Errors) error {
 	}
 	view := struct {
 		helpdesk.Thread
-		Status ui.Cell
-		Pager  ui.Pager
-		Reply  form.View
+		Status   ui.Cell
+		Pager    ui.Pager
+		Reply    form.View
+		EntryURL string
 	}{
 		Thread: thread, Status: p.ticketStatus(thread.Ticket), Pager: r.Pager("after", thread.Messages.Next),
 		Reply: r.Present(messageSpec(thread.Ticket), errs),
+	}
+	if e := thread.Entry; e.Leaf != "" && r.Principal.Can(vehicles.RecordReadings) {
+		view.EntryURL = vehicles.EntryPath(e.VIN, e.Leaf)
 	}
 	return r.Render(ui.FormStatus(errs), r.Page("ticket", "help", i18n.M("ticket.title", "number", thread.ID)), view)
 }

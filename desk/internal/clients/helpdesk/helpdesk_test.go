@@ -2,7 +2,10 @@ package helpdesk
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -108,6 +111,18 @@ func TestArticleSearch(t *testing.T) {
 		page, err := s.Articles(t.Context(), buyer, i18n.NewPrinter(i18n.English, nil), query, "")
 		if err != nil || len(page.Items) != want {
 			t.Errorf("%q found %v, %v", query, page.Items, err)
+		}
+	}
+}
+
+func TestEverySortOrderHasAnIndex(t *testing.T) {
+	db := storetest.Open(t)
+	for column, expression := range sortOrders {
+		plan, err := store.Read(t.Context(), db, func(tx *store.Tx) ([]json.RawMessage, error) {
+			return store.Objects(tx, `EXPLAIN QUERY PLAN SELECT subject FROM tickets ORDER BY `+expression+`, id LIMIT 50`)
+		})
+		if steps := fmt.Sprintf("%s", plan); err != nil || strings.Contains(steps, "TEMP B-TREE") {
+			t.Errorf("sorting by %s has the plan %s (%v)", column, steps, err)
 		}
 	}
 }

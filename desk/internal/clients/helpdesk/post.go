@@ -30,6 +30,7 @@ type Post struct {
 	FormID   string
 	Ticket   int64  // ticket ID, or 0 to open a new ticket (clients only)
 	Subject  string // used only for a new ticket
+	Entry    Entry  // likewise
 	Priority Priority
 	Body     string
 	Files    []form.Upload
@@ -85,8 +86,9 @@ func (s *Service) Post(ctx context.Context, by authz.Principal, post Post) (tick
 		case err != nil && !errors.Is(err, store.ErrNotFound):
 			return err
 		case id == 0:
-			id, err = store.Value[int64](tx, `INSERT INTO tickets (customer, subject, priority, state, due_at)
-				VALUES (?, ?, ?, ?, ?) RETURNING id`, by.Client, post.Subject, post.Priority, Open, due)
+			id, err = store.Value[int64](tx, `INSERT INTO tickets (customer, subject, priority, state, due_at, vin, leaf)
+				VALUES (?, ?, ?, ?, ?, ?, ?) RETURNING id`,
+				by.Client, post.Subject, post.Priority, Open, due, post.Entry.VIN, post.Entry.Leaf)
 			if err != nil {
 				return err
 			}

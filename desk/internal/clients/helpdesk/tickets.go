@@ -57,7 +57,11 @@ type Ticket struct {
 	Priority     Priority
 	State        State
 	Due          time.Time // deadline for the staff's reply; zero unless the ticket is open
+	Entry        Entry
 }
+
+// Entry identifies the entry of a vehicle's history that a ticket concerns. It is zero for other tickets.
+type Entry struct{ VIN, Leaf string }
 
 // Path returns the URL path of the ticket's page, on the staff site and the portal.
 func (t Ticket) Path() string { return fmt.Sprintf("/tickets/%d", t.ID) }
@@ -66,10 +70,11 @@ func (t Ticket) Path() string { return fmt.Sprintf("/tickets/%d", t.ID) }
 func (t Ticket) Overdue(now time.Time) bool { return t.State == Open && now.After(t.Due) }
 
 const ticketColumns = `id, customer, (SELECT name FROM customers WHERE customers.id = tickets.customer),
-	subject, priority, state, due_at`
+	subject, priority, state, due_at, vin, leaf`
 
 func scanTicket(row store.Row) (t Ticket, err error) {
-	err = row.Scan(&t.ID, &t.Customer, &t.CustomerName, &t.Subject, &t.Priority, &t.State, &t.Due)
+	err = row.Scan(&t.ID, &t.Customer, &t.CustomerName, &t.Subject, &t.Priority, &t.State, &t.Due,
+		&t.Entry.VIN, &t.Entry.Leaf)
 	return t, err
 }
 
@@ -98,18 +103,18 @@ func (s *Service) Tickets(
 	if by.Client != 0 {
 		query.Where, query.Args = query.Where+" AND customer = ?", []any{by.Client}
 	}
-	if onlyOpen || by.Client != 0 { // the list of all clients' tickets is too long to sort
-		query = query.Sorted(sort, map[string]string{
-			"subject": "subject COLLATE NOCASE", "priority": priorityRank(), "state": "format('%s %020d', state, due_at)",
-		})
-	}
+	query = query.Sorted(sort, sortOrders)
 	return store.Read(ctx, s.DB, func(tx *store.Tx) (store.Page[Ticket], error) {
 		return store.List(tx, scanTicket, query)
 	})
 }
 
-// priorityRank returns an SQL expression that sorts tickets in the order of Priorities.
-func priorityRank() string { return fmt.Sprintf("instr('%v', priority)", Priorities) }
+// sortOrders has the SQL expression of each sortable column. Each expression has an index.
+var sortOrders = map[string]string{
+	"subject":  "subject COLLATE NOCASE",
+	"priority": fmt.Sprintf("instr('%v', priority)", Priorities),
+	"state":    "format('%s %020d', state, due_at)",
+}
 
 // Message is one contribution to a ticket.
 type Message struct {

@@ -144,6 +144,7 @@ func (s *Service) referToStaff(
 	ticket, err := s.Help.Post(ctx, by, helpdesk.Post{
 		FormID: posted.Values.Get("id"), Priority: helpdesk.High, Files: posted.Files,
 		Subject: printer.T("portal.correction.subject", "vin", vin), Body: printer.Text(text),
+		Entry: helpdesk.Entry{VIN: vin, Leaf: posted.Values.Get("target")},
 	})
 	if invalid, ok := errors.AsType[form.Errors](err); ok {
 		// Convert the errors, because they refer to fields of the ticket form and not of this form.
