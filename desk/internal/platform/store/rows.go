@@ -44,10 +44,13 @@ func One[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) (T
 
 // All returns every row of a query. Use List for results that grow with the database.
 func All[T any](tx *Tx, scan func(Row) (T, error), query string, args ...any) ([]T, error) {
-	if tx.aborted != nil {
-		return nil, tx.aborted
+	statement, err := tx.prepare(query)
+	if err != nil {
+		return nil, err
 	}
-	rows, err := tx.sql.QueryContext(tx.ctx, query, tx.bind(query, args)...)
+	tx.iterating = append(tx.iterating, query)
+	defer func() { tx.iterating = tx.iterating[:len(tx.iterating)-1] }()
+	rows, err := statement.QueryContext(tx.ctx, tx.bind(query, args)...)
 	if err != nil {
 		return nil, tx.observe(err)
 	}

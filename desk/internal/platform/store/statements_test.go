@@ -1,7 +1,9 @@
 package store_test
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -30,5 +32,40 @@ func TestQueriesBeyondTheStatementCacheRun(t *testing.T) {
 		if got := storetest.Value[int](t, db, fmt.Sprint("SELECT ", want)); got != want {
 			t.Fatalf("query %d returns %d", want, got)
 		}
+	}
+}
+
+func TestAQueryCanRunWhileItsRowsAreRead(t *testing.T) {
+	db := storetest.Open(t)
+	const query = `SELECT value FROM json_each(?)`
+	for range 2 { // the second transaction uses the retained statement
+		sums, err := store.Read(t.Context(), db, func(tx *store.Tx) ([]int, error) {
+			return store.All(tx, func(row store.Row) (int, error) {
+				outer, outerErr := store.Column[int](row)
+				inner, innerErr := store.Value[int](tx, query, "[10]")
+				return outer + inner, errors.Join(outerErr, innerErr)
+			}, query, "[1, 2, 3]")
+		})
+		if err != nil || !slices.Equal(sums, []int{11, 12, 13}) {
+			t.Errorf("the sums are %v (%v)", sums, err)
+		}
+	}
+}
+
+func TestATransactionOutlivesTheRetentionOfItsStatement(t *testing.T) {
+	db := storetest.Open(t)
+	const query = `SELECT 42`
+	storetest.Value[int](t, db, query)
+	err := db.View(t.Context(), func(tx *store.Tx) error {
+		for i := range 8000 {
+			if got, err := store.Value[int](tx, query); err != nil || got != 42 {
+				return fmt.Errorf("after %d other queries, the result is %d (%v)", i, got, err)
+			}
+			storetest.Value[int](t, db, fmt.Sprint("SELECT -", i))
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }

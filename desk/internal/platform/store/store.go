@@ -16,6 +16,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -60,6 +61,9 @@ type DB struct {
 	// The statements that have been compiled for the writer and for the readers.
 	writes, reads statementCache
 	purger        purger
+
+	commitMu   sync.Mutex
+	nextCommit chan struct{} // closed and replaced after each commit
 }
 
 // Lock reserves a data directory for this process until unlock is called. Error code: desk_busy.
@@ -82,7 +86,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	db := &DB{cfg: cfg}
+	db := &DB{cfg: cfg, nextCommit: make(chan struct{})}
 	db.purger.db = db
 	if err := db.deriveKeys(); err != nil {
 		return nil, fmt.Errorf("derive the database keys: %w", err)

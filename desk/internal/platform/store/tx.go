@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
@@ -28,6 +29,7 @@ type Tx struct {
 	now         time.Time
 	afterCommit []func()
 	statements  map[string]*sql.Stmt // keyed by query text; package sql closes them with the transaction
+	iterating   []string             // the queries whose rows All is reading
 	cache       *statementCache      // of the connection's pool
 	trace       Tracer               // may be nil
 	aborted     error                // set once SQLite may have rolled the transaction back
@@ -51,7 +53,22 @@ func (db *DB) View(ctx context.Context, read func(*Tx) error) error {
 // Update runs the given function in a write transaction. It commits the transaction durably unless the function
 // returns an error.
 func (db *DB) Update(ctx context.Context, write func(*Tx) error) error {
-	return db.classify(db.transact(ctx, db.writer, &db.writes, nil, write))
+	err := db.transact(ctx, db.writer, &db.writes, nil, write)
+	if err == nil {
+		db.commitMu.Lock()
+		defer db.commitMu.Unlock()
+		close(db.nextCommit)
+		db.nextCommit = make(chan struct{})
+	}
+	return db.classify(err)
+}
+
+// NextCommit returns a channel that is closed when Update next succeeds. To wait for a row without polling, call it
+// before looking for the row.
+func (db *DB) NextCommit() <-chan struct{} {
+	db.commitMu.Lock()
+	defer db.commitMu.Unlock()
+	return db.nextCommit
 }
 
 // Read is like DB.View for a callback that returns a value.
@@ -119,10 +136,14 @@ func (tx *Tx) prepare(query string) (statement *sql.Stmt, err error) {
 	if tx.aborted != nil {
 		return nil, tx.aborted
 	}
+	if slices.Contains(tx.iterating, query) { // a statement has only one cursor
+		statement, err = tx.sql.PrepareContext(tx.ctx, query)
+		return statement, tx.observe(err)
+	}
 	if statement := tx.statements[query]; statement != nil {
 		return statement, nil
 	}
-	if retained, _ := tx.cache.get(query); retained != nil {
+	if retained := tx.cache.get(query); retained != nil {
 		tx.statements[query] = tx.sql.StmtContext(tx.ctx, retained)
 	} else {
 		tx.statements[query], err = tx.sql.PrepareContext(tx.ctx, query)
