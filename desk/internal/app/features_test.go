@@ -169,7 +169,8 @@ func addOwnerWithData(t *testing.T, d *desktest.Desk) (owner authz.Principal) {
 			INSERT INTO registrations (vehicle, plate, customer) VALUES (1, 'AB-123-CD', 7);
 			INSERT INTO client_vehicles (vin, customer, since) VALUES ('V', 7, 1);
 			INSERT INTO damage_reports (id, vin, customer, created_at, day, description) VALUES ('D', 'V', 7, 1, '', 'dent');
-			INSERT INTO tickets VALUES (1, 7, 'my subject', 'normal', 'open', 0), (2, 8, 'foreign subject', 'normal', 'open', 0);
+			INSERT INTO tickets (id, customer, subject, priority, state, due_at)
+				VALUES (1, 7, 'my subject', 'normal', 'open', 0), (2, 8, 'foreign subject', 'normal', 'open', 0);
 			INSERT INTO ticket_messages VALUES
 				(1, 'A', '', 1, 7, 70, 0, 1, 0, 'my question'), (2, 'B', '', 2, 8, 80, 0, 1, 0, 'foreign question');
 			INSERT INTO visits SELECT column1, 1, '', 'open', 1, 1, '', 'V', '', 0, NULL, json_object('notes', column2), '', '',
