@@ -110,7 +110,10 @@ func (l Language) calendar(layoutID, monthsID string, t time.Time) string {
 	if day == "1" && l == "fr" {
 		day = "1er"
 	}
-	month := strings.Fields(l.Text(monthsID, nil))[t.Month()-1]
+	month, rest := "", Message{ID: monthsID}.template(l)
+	for range t.Month() {
+		month, rest, _ = strings.Cut(rest, " ")
+	}
 	return l.Text(layoutID, Args{"day": Verbatim(day), "month": Verbatim(month), "year": Verbatim(strconv.Itoa(t.Year()))})
 }
 

@@ -9,7 +9,12 @@ import (
 // historyEntries loads a history and copies the argument "as" into the Subject field of each entry. withhold may be
 // nil.
 func historyEntries(view *log.View, subject, as string, withhold func(*verify.FileHistory) error) ([]client.HistoryEntry, error) {
-	f, err := FileHistory(view, subject, withhold)
+	return (*loadedRecords)(nil).historyEntries(view, subject, as, withhold)
+}
+
+func (l *loadedRecords) historyEntries(view *log.View, subject, as string,
+	withhold func(*verify.FileHistory) error) ([]client.HistoryEntry, error) {
+	f, err := l.fileHistory(view, subject, withhold)
 	entries := make([]client.HistoryEntry, len(f.Entries))
 	for i, e := range f.Entries {
 		entries[i] = client.HistoryEntry{Subject: as, Index: e.Index, Time: e.Time, LeafHash: verify.Hex(e.Hash), Note: string(e.Note)}

@@ -103,7 +103,7 @@ func (srv *Server) getVehicle(w http.ResponseWriter, r *http.Request, c Caller) 
 		return err
 	}
 	return srv.Heads.View(func(h *heads.Head) error {
-		rd, err := srv.openVehicle(reader, c, h, subject, nil)
+		rd, err := srv.openVehicle(reader, c, h, subject, newLoadedRecords(subject))
 		if err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (rd *reading) answer(h *heads.Head, subject string, with *historyOptions) (
 	out := &client.HistoryAnswer{Subject: subject, Size: h.Size, Entries: []client.HistoryEntry{}}
 	histories := append([]string{subject}, with.histories...)
 	for _, s := range histories {
-		entries, err := historyEntries(h.View, s, strings.TrimPrefix(s, subject), rd.withhold)
+		entries, err := rd.loaded.historyEntries(h.View, s, strings.TrimPrefix(s, subject), rd.withhold)
 		if err != nil {
 			return nil, err
 		}
@@ -156,7 +156,7 @@ func (rd *reading) answer(h *heads.Head, subject string, with *historyOptions) (
 		out.Known, err = rd.srv.knownOf(h.View, subject, histories)
 	}
 	if out.Known != nil {
-		err = rd.srv.addStandings(out)
+		err = rd.addStandings(out)
 	}
 	if err == nil && with.meaning {
 		err = out.AddMeaning(with.leaseKM)
@@ -245,11 +245,18 @@ func (srv *Server) writeProof(w http.ResponseWriter, r *http.Request, h *heads.H
 
 // addStandings adds the credibility of each odometer reading. The client needs it to reach the verdict that a proof
 // file would give.
-func (srv *Server) addStandings(a *client.HistoryAnswer) error {
-	results, err := a.Results()
-	if err != nil {
-		return err
+func (rd *reading) addStandings(a *client.HistoryAnswer) error {
+	results := make([]verify.Result, 0, len(a.Entries))
+	for _, e := range a.Entries {
+		if e.Subject != "" { // only the main history has readings
+			continue
+		}
+		r, err := rd.loaded.open(verify.FileEntry{Index: e.Index, Note: []byte(e.Note)})
+		if err != nil {
+			return fmt.Errorf("record at log index %d: %w", e.Index, err)
+		}
+		results = append(results, verify.Result{Index: e.Index, Time: e.Time, Hash: r.Hash, Record: r})
 	}
-	srv.State.WithAuthority(func(auth *verify.Authority) { a.Known.Standings = auth.Standings(results) })
+	rd.srv.State.WithAuthority(func(auth *verify.Authority) { a.Known.Standings = auth.Standings(results) })
 	return nil
 }

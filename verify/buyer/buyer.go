@@ -151,7 +151,10 @@ func (a *Answer) In(lang string) *Answer {
 		return a
 	}
 	q := a.question
-	q.Lang = lang
+	if q.Lang = lang; q.language() == a.question.language() {
+		same := *a
+		return &same
+	}
 	return Of(a.report, q)
 }
 
