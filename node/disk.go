@@ -15,7 +15,7 @@ const diskCheckEvery = time.Second
 
 // watchDisk checks free space until ctx ends, and gives up leadership while the disk is nearly full.
 func (n *Node) watchDisk(ctx context.Context, interval time.Duration) {
-	for lifecycle.Sleep(ctx, interval) {
+	for lifecycle.Tick(ctx, interval) {
 		n.disk.Check()
 		if n.disk.Usage().Short && n.Leads() {
 			n.membership.YieldForDiskSpace(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/node/internal/lifecycle"
 )
 
 // The node stops if a database call takes longer than hangAfter. Otherwise a leader with a hung disk would keep
@@ -72,7 +73,7 @@ func (w *Watchdog) tick() (file string, hangs bool) {
 // Watch returns an error as soon as a call hangs, or nil once stop is closed. ticks is nil except in tests.
 func (w *Watchdog) Watch(stop <-chan struct{}, ticks <-chan time.Time) error {
 	if ticks == nil {
-		ticks = time.Tick(hangAfter / hangTicks)
+		ticks = lifecycle.NewTicker(hangAfter / hangTicks).C
 	}
 	for {
 		select {

@@ -13,10 +13,11 @@ import (
 )
 
 const (
-	pollInterval   = 2 * time.Second // time between polls of the change feed
-	casesInterval  = time.Minute     // time between checks for cases affected by an expired deadline
-	rightsInterval = 24 * time.Hour  // time between checks of a read right that has no known expiry
-	catchUpTimeout = time.Second     // longest time that a page waits for the model to catch up
+	pollInterval   = 2 * time.Second  // time between polls of the change feed
+	quietInterval  = 10 * time.Second // the same, once nothing has concerned the desk for a while
+	casesInterval  = time.Minute      // time between checks for cases affected by an expired deadline
+	rightsInterval = 24 * time.Hour   // time between checks of a read right that has no known expiry
+	catchUpTimeout = time.Second      // longest time that a page waits for the model to catch up
 )
 
 // Config holds the dependencies of a Model.
@@ -54,6 +55,7 @@ type Model struct {
 	mu       sync.Mutex
 	nextPass chan struct{} // closed when the next pass of Run ends; nil unless Run is running
 	behind   bool          // the last pass failed, or the current one is working through a backlog
+	activeAt time.Time     // when the model was last woken, fetched a vehicle or saw a change
 }
 
 // New returns a model. Call Run to keep it up to date.
@@ -86,6 +88,7 @@ func (m *Model) ObserveHistories(observer func(tx *store.Tx, vin string) error) 
 
 // Run follows the log until ctx ends. It retries after every failure, and logs each new kind of failure once.
 func (m *Model) Run(ctx context.Context) {
+	m.noteActivity()
 	m.swapPass(make(chan struct{}))
 	defer func() { close(m.swapPass(nil)) }()
 	for lastFailure := ""; ctx.Err() == nil; {
@@ -101,9 +104,25 @@ func (m *Model) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-m.wake:
-		case <-time.After(pollInterval):
+		case <-time.After(m.pause()):
 		}
 	}
+}
+
+// pause returns the time until the next poll. It grows while the desk is quiet, but not during an outage.
+func (m *Model) pause() time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.behind {
+		return pollInterval
+	}
+	return min(max(time.Since(m.activeAt)/5, pollInterval), quietInterval)
+}
+
+func (m *Model) noteActivity() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.activeAt = time.Now()
 }
 
 func (m *Model) swapPass(next chan struct{}) (previous chan struct{}) {
@@ -128,6 +147,7 @@ func (m *Model) Behind() bool {
 
 // Wake makes Run look for changes without waiting for its next poll.
 func (m *Model) Wake() {
+	m.noteActivity()
 	select {
 	case m.wake <- struct{}{}:
 	default:

@@ -107,6 +107,9 @@ func extendPage(ctx context.Context, node *client.Client, page *client.ChangesAn
 // applyPage stores the changed vehicles in batches. It commits the cursor with the last batch, so that an interruption
 // loses no change.
 func (m *Model) applyPage(ctx context.Context, node *client.Client, page *client.ChangesAnswer) error {
+	if len(page.Changes) > 0 {
+		m.noteActivity()
+	}
 	var vins []string
 	listed, changed := map[string]bool{}, changedRecords{}
 	for _, change := range page.Changes {
@@ -251,6 +254,7 @@ func (m *Model) checkVehicles(ctx context.Context, node *client.Client) error {
 
 func (m *Model) refresh(ctx context.Context, node *client.Client, vins []string, changed changedRecords) error {
 	for batch := range slices.Chunk(vins, batchSize) {
+		m.noteActivity()
 		snapshots, err := m.fetchSnapshots(ctx, node, batch, changed)
 		if err != nil {
 			return err

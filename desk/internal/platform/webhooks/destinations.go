@@ -132,10 +132,6 @@ func (s *Service) Add(
 	if err != nil {
 		return 0, "", err
 	}
-	select {
-	case s.added <- struct{}{}:
-	default:
-	}
 	return id, "whsec_" + base64.StdEncoding.EncodeToString(key), nil
 }
 

@@ -81,14 +81,9 @@ func (s *Service) Run(ctx context.Context) {
 	defer senders.Wait()
 	var busy sync.Map // the IDs of the destinations that have a running sender
 	for ctx.Err() == nil {
+		committed := s.cfg.DB.NextCommit()
 		destinations, err := store.Read(ctx, s.cfg.DB, allDestinations)
-		if len(destinations) == 0 && err == nil { // most desks have none, and need not poll
-			select {
-			case <-ctx.Done():
-			case <-s.added:
-			}
-			continue
-		}
+		destinations = slices.DeleteFunc(destinations, func(d Destination) bool { return !d.Pending })
 		for _, d := range destinations {
 			if _, running := busy.LoadOrStore(d.ID, true); !running {
 				senders.Go(func() {
@@ -100,6 +95,12 @@ func (s *Service) Run(ctx context.Context) {
 			}
 		}
 		s.pause(ctx, err)
+		if len(destinations) == 0 && err == nil { // only a commit can add a message
+			select {
+			case <-ctx.Done():
+			case <-committed:
+			}
+		}
 	}
 }
 

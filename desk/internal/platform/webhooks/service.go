@@ -26,7 +26,6 @@ type Service struct {
 	cfg     Config
 	client  *http.Client
 	sources map[string]Source // by event type; fixed before Run
-	added   chan struct{}     // signals a new destination to Run
 }
 
 // New returns a service. Call Run to send messages.
@@ -34,7 +33,7 @@ func New(cfg Config) *Service {
 	dialer := guardedDialer{
 		list: cfg.Allow, lookup: net.DefaultResolver.LookupNetIP, connect: (&net.Dialer{Timeout: dialTimeout}).DialContext,
 	}
-	return &Service{cfg: cfg, sources: map[string]Source{}, added: make(chan struct{}, 1), client: &http.Client{
+	return &Service{cfg: cfg, sources: map[string]Source{}, client: &http.Client{
 		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{

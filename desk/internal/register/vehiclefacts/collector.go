@@ -114,6 +114,13 @@ func (c *Collector) Refresh(ctx context.Context) (err error) {
 
 // RequestDueReads asks the read model for one batch of the histories that are due to be read again.
 func (c *Collector) RequestDueReads(ctx context.Context) error {
+	due, err := store.Read(ctx, c.DB, func(tx *store.Tx) (bool, error) {
+		return store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM vehicle_facts WHERE refresh_at <= ?)
+			OR NOT EXISTS (SELECT 1 FROM settings WHERE name = ? AND value = ?)`, tx.Now(), rulesSetting, rulesVersion)
+	})
+	if err != nil || !due {
+		return err
+	}
 	return c.DB.Update(ctx, func(tx *store.Tx) error {
 		if err := expireOutdated(tx); err != nil {
 			return err
