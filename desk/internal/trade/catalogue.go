@@ -33,12 +33,19 @@ func (p shopPages) search(r *ui.Request, v *view) error {
 	}
 	found, err := p.Parts.Search(r.Context(), r.Principal, parts.Query{
 		Text: in.text("q"), Model: model, Wear: parts.Wear(in.text("wear")), Available: in.text("available") != "",
-		After: in.text("after"),
+		Sort: r.Sort("after"), After: in.text("after"),
 	})
 	if err != nil {
 		return err
 	}
 	results := section{Table: newTable("part", "models", "available", "price")}
+	if found.Sortable {
+		for i, name := range map[int]string{0: "part", 2: "available", 3: "price"} {
+			r.MakeSortable(&results.Table.Columns[i], "after", name)
+		}
+	} else {
+		results.Text = i18n.M("parts.catalogue.unsorted", "limit", parts.MaxSorted)
+	}
 	if model.Name != "" {
 		vehicle := parts.Fitment{Model: strings.TrimSpace(model.Make + " " + model.Name), From: model.Year, To: model.Year}
 		results.Title = i18n.M("parts.for_model", "model", describeFitment(vehicle))

@@ -91,7 +91,7 @@ func (a partsAPI) search(r *ui.Request, _ api.None) (result page[part], err erro
 		return result, err
 	}
 	found, err := a.Parts.Search(r.Context(), r.Principal, q)
-	return newPage(found, newPart), err
+	return newPage(found.Page, newPart), err
 }
 
 func (a partsAPI) importCatalogue(mode parts.Mode) api.Handler {

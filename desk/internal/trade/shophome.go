@@ -108,7 +108,7 @@ func (p shopPages) findParts(r *ui.Request, query, after string) (store.Page[ui.
 		return store.Page[ui.Hit]{}, nil
 	}
 	found, err := p.Parts.Search(r.Context(), r.Principal, parts.Query{Text: query, After: after})
-	return ui.Hits(found, func(offer parts.Offer) ui.Hit {
+	return ui.Hits(found.Page, func(offer parts.Offer) ui.Hit {
 		return ui.Hit{
 			Text: i18n.Raw(offer.Name), Detail: i18n.Join(i18n.Raw(offer.Number), i18n.Value(offer.Net)),
 			Status: availability(offer), URL: partCell(offer.Number, "").URL, Exact: search.Same(query, offer.Number),

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 	"sort"
 	"strings"
@@ -113,6 +114,23 @@ type bitmap []uint64
 func (b bitmap) add(id int64)      { b[id/64] |= 1 << (id % 64) }
 func (b bitmap) remove(id int64)   { b[id/64] &^= 1 << (id % 64) }
 func (b bitmap) has(id int64) bool { return b[id/64]&(1<<(id%64)) != 0 }
+
+func (b bitmap) count() (n int) {
+	for _, block := range b {
+		n += bits.OnesCount64(block)
+	}
+	return n
+}
+
+// after returns a limited number of the IDs that follow an ID, in ascending order.
+func (b bitmap) after(id int64, limit int) (ids []int64) {
+	for id++; id < int64(len(b))*64 && len(ids) < limit; id++ {
+		if b.has(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
 
 func (b bitmap) intersect(other bitmap) {
 	for i := range b {

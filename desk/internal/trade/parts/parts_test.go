@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -194,3 +195,27 @@ func FuzzParseCatalogue(f *testing.F) {
 
 // inRow3 returns the error of a cell in the third row.
 func inRow3(column string) i18n.Message { return i18n.M("form.table.cell", "row", 3, "column", column) }
+
+func TestSortedSearchListsEveryMatchOnce(t *testing.T) {
+	s, file := newService(t), "number,name,price\n"
+	var ascending []string
+	for i := range MaxSorted {
+		price := 1 + i*7%MaxSorted // a permutation
+		file += fmt.Sprintf("N%d,Filter,%d\n", price, price)
+		ascending = append(ascending, fmt.Sprint("N", 1+i))
+	}
+	mustImport(t, s, Replace, file+"X,Belt,0.50\n")
+	byPrice := store.Sort{Column: "price"}
+	if got := numbers(t, s, Query{Text: "filter", Sort: byPrice}); !slices.Equal(got, ascending) {
+		t.Errorf("by price, the filters are %v", got)
+	}
+	slices.Reverse(ascending)
+	got := numbers(t, s, Query{Text: "filter", Sort: store.Sort{Column: "price", Descending: true}})
+	if !slices.Equal(got, ascending) {
+		t.Errorf("by descending price, the filters are %v", got)
+	}
+	all, err := s.Search(t.Context(), administrator, Query{Sort: byPrice})
+	if listed := len(numbers(t, s, Query{Sort: byPrice})); err != nil || all.Sortable || listed != MaxSorted+1 {
+		t.Errorf("one more match is sortable: %t, and lists %d parts (%v)", all.Sortable, listed, err)
+	}
+}

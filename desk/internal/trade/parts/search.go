@@ -29,12 +29,31 @@ type Query struct {
 	Model     Model
 	Wear      Wear
 	Available bool
+	Sort      store.Sort // applies only to a result that is Sortable
 	After     string
 }
 
-// Search returns a page of parts at the user's prices. A part whose number equals the text comes first.
-func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (store.Page[Offer], error) {
-	return Read(ctx, s.cfg.DB, by, ViewParts, func(tx *store.Tx) (page store.Page[Offer], err error) {
+// MaxSorted is the largest number of matches that can be sorted. Sorting reads every match, because the order depends
+// on the client's discounts and on the current stock.
+const MaxSorted = 500
+
+// sortOrders compares offers by each sortable column.
+var sortOrders = map[string]func(a, b Offer) int{
+	"part":      func(a, b Offer) int { return strings.Compare(Key(a.Name), Key(b.Name)) },
+	"available": func(a, b Offer) int { return cmp.Compare(a.Available(), b.Available()) },
+	"price":     func(a, b Offer) int { return cmp.Compare(a.Net.Hundredths, b.Net.Hundredths) },
+}
+
+// Result is a page of the parts that match a query.
+type Result struct {
+	store.Page[Offer]
+	Sortable bool // the query has at most MaxSorted matches
+}
+
+// Search returns a page of parts at the user's prices. Unless the parts are sorted, a part whose number equals the
+// text comes first.
+func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (Result, error) {
+	return Read(ctx, s.cfg.DB, by, ViewParts, func(tx *store.Tx) (page Result, err error) {
 		if !form.IsText(q.Text, maxName) {
 			return page, form.Errors{"q": i18n.M("parts.error.text", "limit", maxName)}
 		}
@@ -42,50 +61,65 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (stor
 		if err != nil {
 			return page, err
 		}
-		ids, err := findIDs(tx, version.Number, q)
+		after, err := strconv.ParseUint(cmp.Or(q.After, "0"), 10, 32)
+		if err != nil {
+			return page, store.ErrCursor
+		}
+		matches, exact, err := match(tx, version.Number, q)
 		if err != nil {
 			return page, err
 		}
-		if len(ids) > store.PageSize {
-			ids, page.Next = ids[:store.PageSize], strconv.FormatInt(ids[store.PageSize-1], 10)
-		}
-		for _, id := range ids {
-			offer, err := version.offerByID(tx, by.Client, id)
-			if err != nil {
-				return page, err
+		page.Sortable = matches.count() <= MaxSorted
+		if compare := sortOrders[q.Sort.Column]; compare != nil && page.Sortable {
+			page.Items, err = version.offers(tx, by.Client, matches.after(0, MaxSorted))
+			page.Items = sortedAfter(page.Items, compare, q.Sort.Descending, int64(after))
+		} else {
+			var ids []int64
+			if matches.has(exact) && after == 0 {
+				ids = append(ids, exact)
 			}
-			page.Items = append(page.Items, offer)
+			matches.remove(exact)
+			page.Items, err = version.offers(tx, by.Client, append(ids, matches.after(int64(after), store.PageSize+1)...))
 		}
-		return page, nil
+		if len(page.Items) > store.PageSize {
+			page.Items, page.Next = page.Items[:store.PageSize], strconv.FormatInt(page.Items[store.PageSize-1].ID, 10)
+		}
+		return page, err
 	})
 }
 
-// findIDs returns the IDs of the parts on the requested page. If another page follows, it returns one extra ID.
-func findIDs(tx *store.Tx, version int64, q Query) (ids []int64, err error) {
-	after, err := strconv.ParseUint(cmp.Or(q.After, "0"), 10, 32)
-	if err != nil {
-		return nil, store.ErrCursor
+// sortedAfter sorts offers, and returns those after the part with an ID. If that part is absent, it returns all.
+func sortedAfter(offers []Offer, compare func(a, b Offer) int, descending bool, id int64) []Offer {
+	if slices.SortStableFunc(offers, compare); descending {
+		slices.Reverse(offers)
 	}
+	return offers[1+slices.IndexFunc(offers, func(o Offer) bool { return o.ID == id }):]
+}
+
+func (v Version) offers(tx *store.Tx, client int64, ids []int64) (offers []Offer, err error) {
+	for _, id := range ids {
+		offer, err := v.offerByID(tx, client, id)
+		if err != nil {
+			return nil, err
+		}
+		offers = append(offers, offer)
+	}
+	return offers, nil
+}
+
+// match returns the parts that match a query, and the ID of the part whose number equals its text, or 0.
+func match(tx *store.Tx, version int64, q Query) (matches bitmap, exact int64, err error) {
 	lastID, err := lastPartID(tx)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	exact, err := store.Value[int64](tx, `SELECT coalesce((SELECT id FROM parts WHERE key = ?), 0)`, Key(q.Text))
+	exact, err = store.Value[int64](tx, `SELECT coalesce((SELECT id FROM parts WHERE key = ?), 0)`, Key(q.Text))
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	m := matcher{tx: tx, version: version, blocks: int(lastID/64) + 1}
-	matches := m.query(q)
-	if matches.has(exact) && after == 0 {
-		ids = append(ids, exact)
-	}
-	matches.remove(exact)
-	for id := int64(after) + 1; id <= lastID && len(ids) <= store.PageSize; id++ {
-		if matches.has(id) {
-			ids = append(ids, id)
-		}
-	}
-	return ids, m.err
+	matches = m.query(q)
+	return matches, exact, m.err
 }
 
 // matcher evaluates conditions against the index of one version.
