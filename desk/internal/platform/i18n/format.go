@@ -34,6 +34,9 @@ func (p *Printer) Money(amount scalar.Amount) string {
 		return ""
 	}
 	number, currency, _ := strings.Cut(amount.String(), " ")
+	if p.unbroken {
+		return p.Language.Numeral(number) + "\u00a0" + currency
+	}
 	return p.Language.Numeral(number) + " " + currency
 }
 

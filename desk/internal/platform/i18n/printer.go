@@ -15,6 +15,15 @@ import (
 type Printer struct {
 	Language Language
 	Zone     *time.Location
+
+	unbroken bool
+}
+
+// Unbroken returns a printer that joins each amount to its currency with a no-break space. It is for text that a
+// browser wraps, not for the values of fields or files.
+func (p Printer) Unbroken() *Printer {
+	p.unbroken = true
+	return &p
 }
 
 // NewPrinter returns a printer. It falls back to English and UTC.

@@ -102,6 +102,7 @@ func (t *Templates) get(page string, printer *i18n.Printer) (*template.Template,
 }
 
 func templateFuncs(p *i18n.Printer) template.FuncMap {
+	p = p.Unbroken()
 	return template.FuncMap{
 		// t translates a message ID with its arguments, or an i18n.Message. A missing map entry prints as "".
 		"t": func(message any, args ...any) string {
