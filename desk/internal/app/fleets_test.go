@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -100,6 +101,11 @@ func TestFleetPagesFollowTheLog(t *testing.T) {
 	overview.Labelled(msg("fleet.column.downtime")).ShowsExactly("3", msg("fleet.tile.downtime", "amount", "6.00 EUR"))
 	overview.Labelled(msg("fleet.tile.cost")).
 		ShowsExactly("400.00 EUR", msg("fleet.tile.rate", "rate", "0.020", "currency", "EUR"))
+	if !strings.Contains(overview.HTML, "400.00\u00a0EUR") {
+		t.Error("a line can break between an amount and its currency")
+	}
+	s.manager.Get("/fleet?table=components").Section(msg("fleet.column.cost", "currency", "EUR")).Shows("400.00 EUR")
+	s.manager.Get("/fleet?table=workshops").Section(msg("fleet.column.downtime")).Shows(turin, "3")
 	s.manager.Get("/fleet?depot=Turin").Shows(msg("fleet.headline", "count", "1")).Lacks("400.00")
 	s.manager.Get("/fleet?to=" + s.day(-5)).Lacks("400.00").Labelled(msg("fleet.column.downtime")).ShowsExactly("0")
 	s.manager.Get("/fleet/export?format=csv&table=stays").Shows("'=", s.day(4)+",3.00,6.00")

@@ -197,4 +197,12 @@ func BenchmarkFleetPages(b *testing.B) {
 			}
 		})
 	}
+	b.Run("after_renaming", func(b *testing.B) {
+		for b.Loop() {
+			storetest.Update(b, user.Desk.DB, func(tx *store.Tx) error {
+				return tx.Exec(`INSERT OR REPLACE INTO fleet_labels VALUES (?, 'Van', '')`, desktest.VIN(1))
+			})
+			user.Get("/fleet")
+		}
+	})
 }

@@ -31,6 +31,10 @@ var (
 
 // Portal is the portal's home page, vehicles, bookings, reminders and settings.
 func Portal(a *Area) platform.Feature {
+	reminders := jobs.Task{Name: "reminders", Every: 2 * time.Second, Run: a.Reminders.CheckDue}
+	if a.PortalURL == nil {
+		reminders.Every = time.Minute // nobody can read them
+	}
 	return platform.Feature{
 		Name:        "clients/portal",
 		Permissions: []authz.Permission{authz.RequestService},
@@ -64,7 +68,7 @@ func Portal(a *Area) platform.Feature {
 			Routes: slices.Concat(
 				homePages{a}.routes(), vehiclePages{a}.routes(), settingsPages{a}.routes(), publicPages{a}.routes()),
 		},
-		Tasks: []jobs.Task{{Name: "reminders", Every: 2 * time.Second, Run: a.Reminders.CheckDue}},
+		Tasks: []jobs.Task{reminders},
 	}
 }
 
@@ -92,9 +96,12 @@ func Fleets(a *Area) platform.Feature {
 				ui.Handle("POST /fleet/settings", authz.ManageClient, p.saveSettings),
 			},
 		},
-		Data: privacy.Data{Unexported: map[string]string{
-			"fleet_settings": "only companies have fleets", "fleet_labels": "only companies have fleets",
-		}},
+		Data: privacy.Data{
+			Impersonal: []string{"fleet_version"},
+			Unexported: map[string]string{
+				"fleet_settings": "only companies have fleets", "fleet_labels": "only companies have fleets",
+			},
+		},
 	}
 }
 

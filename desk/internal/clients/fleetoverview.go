@@ -15,7 +15,7 @@ import (
 
 const (
 	maxMonthBars  = 25 // a longer period is drawn by year
-	rankedModels  = 8
+	rankedRows    = 8
 	attentionRows = 4 // of each kind
 )
 
@@ -89,11 +89,47 @@ func (l layout) modelChart(currency string) ui.Chart {
 		}
 		chart.Points = append(chart.Points, point)
 	}
+	return highestFirst(chart)
+}
+
+// highestFirst limits a ranking to its highest points.
+func highestFirst(chart ui.Chart) ui.Chart {
 	slices.SortStableFunc(chart.Points, func(a, b ui.ChartPoint) int {
 		return cmp.Compare(b.Values[0].Value, a.Values[0].Value)
 	})
-	chart.Points = chart.Points[:min(len(chart.Points), rankedModels)]
+	chart.Points = chart.Points[:min(len(chart.Points), rankedRows)]
 	return chart
+}
+
+// rankings returns the charts above a table: the cost in each currency, and one other measure. It omits empty charts.
+func (l layout) rankings(table string) (charts []ui.Chart) {
+	groups, label := l.Components, component
+	other, measure := i18n.M("fleet.column.lines"), func(t *fleets.Totals) cell { return countCell(t.Lines) }
+	switch table {
+	case "components":
+	case "workshops":
+		groups, label = l.Workshops, l.memberName
+		other, measure = i18n.M("fleet.column.downtime"), func(t *fleets.Totals) cell { return decimalCell(t.DowntimeDays) }
+	default:
+		return nil
+	}
+	rank := func(title i18n.Message, measure func(*fleets.Totals) cell) {
+		chart := ui.Chart{Title: title}
+		for _, name := range groups.Ranked() {
+			if c := measure(groups[name]); c.number > 0 {
+				value := ui.ChartValue{Value: c.number, Text: c.Text}
+				chart.Points = append(chart.Points, ui.ChartPoint{Label: label(name), Values: []ui.ChartValue{value}})
+			}
+		}
+		if len(chart.Points) > 0 {
+			charts = append(charts, highestFirst(chart))
+		}
+	}
+	for i, column := range l.costColumns("cost") {
+		rank(column.Label, func(t *fleets.Totals) cell { return l.costCells(t.Cost)[i] })
+	}
+	rank(other, measure)
+	return charts
 }
 
 // attention combines the most urgent rows of the tables that report problems.

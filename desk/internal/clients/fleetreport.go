@@ -89,6 +89,7 @@ type reportView struct {
 
 	Overview *fleetOverview // nil if a table is shown
 	Only     string         // name of that table
+	Rankings []ui.Chart
 	Table    ui.Table
 }
 
@@ -115,7 +116,7 @@ func (p fleetPages) showReport(r *ui.Request) error {
 	if only == "" {
 		view.Overview = l.overview()
 	} else {
-		view.Table = sortablePage(r, selected[0], start)
+		view.Rankings, view.Table = l.rankings(only), sortablePage(r, selected[0], start)
 	}
 	return r.Render(http.StatusOK, r.Page("fleet", "fleet", i18n.M("menu.fleet")), view)
 }

@@ -143,10 +143,12 @@ func (l layout) workshops() table {
 }
 
 func (l layout) expected() table {
+	kinds, estimate := l.ExpectedRepairs()
 	columns := headings("component", "expected", "basis")
-	return newTable("expected", columns, l.ExpectedRepairs(), func(e fleets.ExpectedRepair) []cell {
+	return table{name: "expected", columns: columns, length: kinds, row: func(i int) []cell {
+		e := estimate()[i]
 		return []cell{textCell(component(e.Basis.Kind)), countCell(int(math.Round(e.Vehicles))), textCell(basis(e.Basis))}
-	})
+	}}
 }
 
 func basis(rate forecast.RepairRate) i18n.Message {

@@ -2,9 +2,11 @@ package fleets
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/milepost-log/milepost/desk/internal/register/vehiclefacts"
@@ -55,13 +57,17 @@ func (m Month) Start() time.Time {
 // Spending divides the cost of a period between repairs and the other visits.
 type Spending struct{ Maintenance, Repairs Costs }
 
-func (r *Report) costsOf(visit *vehiclefacts.Visit) *Costs {
-	month := MonthOf(visit.At.In(r.To.Location()))
+func (r *Report) spendingIn(month Month) *Spending {
 	spending := r.Months[month]
 	if spending == nil {
 		spending = new(Spending)
 		r.Months[month] = spending
 	}
+	return spending
+}
+
+func (r *Report) costsOf(visit *vehiclefacts.Visit) *Costs {
+	spending := r.spendingIn(MonthOf(visit.At.In(r.To.Location())))
 	if visit.Repair {
 		return &spending.Repairs
 	}
@@ -100,12 +106,18 @@ func (r *Report) DowntimeCost(days float64) scalar.Amount {
 
 func selects(filter, value string) bool { return filter == "" || filter == value }
 
-func (r *Report) build(fleet []*Vehicle) {
+// partSize is the number of vehicles that one goroutine adds up.
+const partSize = 500
+
+func (r *Report) allocate() {
 	r.Models, r.Components, r.Workshops = Groups{}, Groups{}, Groups{}
 	r.Months = map[Month]*Spending{}
 	r.Choices = Choices{Models: map[string]bool{}, Depots: map[string]bool{}, Workshops: map[string]bool{}}
+}
+
+func (r *Report) addVehicles(fleet []*Vehicle) {
 	for _, v := range fleet {
-		model := v.Name()
+		model := v.model
 		r.Choices.Models[model], r.Choices.Depots[v.Depot] = true, true
 		if selects(r.Model, model) && selects(r.Depot, v.Depot) {
 			r.Vehicles = append(r.Vehicles, v)
@@ -114,6 +126,46 @@ func (r *Report) build(fleet []*Vehicle) {
 			r.Total.add(&v.Totals)
 			r.addAlerts(v)
 		}
+	}
+}
+
+// merge adds the report on other vehicles.
+func (r *Report) merge(part *Report) {
+	r.Total.add(&part.Total)
+	r.Models.merge(part.Models)
+	r.Components.merge(part.Components)
+	r.Workshops.merge(part.Workshops)
+	for month, other := range part.Months {
+		spending := r.spendingIn(month)
+		spending.Maintenance.merge(other.Maintenance)
+		spending.Repairs.merge(other.Repairs)
+	}
+	maps.Copy(r.Choices.Models, part.Choices.Models)
+	maps.Copy(r.Choices.Depots, part.Choices.Depots)
+	maps.Copy(r.Choices.Workshops, part.Choices.Workshops)
+	r.Vehicles, r.Work = append(r.Vehicles, part.Vehicles...), append(r.Work, part.Work...)
+	r.InWorkshop = append(r.InWorkshop, part.InWorkshop...)
+	r.Due, r.Cover = append(r.Due, part.Due...), append(r.Cover, part.Cover...)
+	r.Present += part.Present
+	r.Overdue += part.Overdue
+	r.Unread += part.Unread
+	r.Unclear += part.Unclear
+}
+
+// build fills an empty report. It adds up the parts of a large fleet concurrently.
+func (r *Report) build(fleet []*Vehicle) {
+	var parts []*Report
+	var adding sync.WaitGroup
+	for vehicles := range slices.Chunk(fleet, partSize) {
+		part := new(*r)
+		part.allocate()
+		parts = append(parts, part)
+		adding.Go(func() { part.addVehicles(vehicles) })
+	}
+	r.allocate()
+	adding.Wait()
+	for _, part := range parts {
+		r.merge(part)
 	}
 	for workshop := range r.Workshops {
 		r.Choices.Workshops[workshop] = true
@@ -176,11 +228,26 @@ func (r *Report) addTotals(v *Vehicle) {
 	}
 }
 
+// latestEnds returns, for each stay, the Unix time by which it and all earlier stays had ended. A report finds the
+// first stay of its period in this sorted list.
+func latestEnds(stays []fleet.Stay) []int64 {
+	ends, latest := make([]int64, len(stays)), int64(math.MinInt64)
+	for i, stay := range stays {
+		if latest = max(latest, stay.To.Unix()); stay.To.IsZero() {
+			latest = math.MaxInt64
+		}
+		ends[i] = latest
+	}
+	return ends
+}
+
 // addStays returns the vehicle's downtime in days. If two workshop stays overlap, the shared time is attributed to
 // the workshop of the earlier stay.
 func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
 	listed := len(r.InWorkshop)
-	for i, stay := range v.Stays {
+	first, _ := slices.BinarySearch(v.staysEnd, from.Unix())
+	for i := first; i < len(v.Stays); i++ {
+		stay := &v.Stays[i]
 		if !stay.To.IsZero() && stay.To.Before(from) {
 			continue
 		}
@@ -192,7 +259,7 @@ func (r *Report) addStays(v *Vehicle, from time.Time) (days float64) {
 			continue
 		}
 		if present {
-			r.InWorkshop = append(r.InWorkshop, Stay{Stay: stay, Vehicle: v})
+			r.InWorkshop = append(r.InWorkshop, Stay{Stay: *stay, Vehicle: v})
 		}
 		if share := Days(fleet.Downtime(v.Stays[i:i+1], from, r.To, r.Now)); share > 0 {
 			workshop := r.Workshops.of(stay.Workshop)
@@ -236,16 +303,21 @@ type ExpectedRepair struct {
 	Vehicles float64
 }
 
-// ExpectedRepairs estimates the fleet's upcoming repairs, most frequent first. It omits kinds of repair for which
-// the vehicles have too little history.
-func (r *Report) ExpectedRepairs() (expected []ExpectedRepair) {
+// ExpectedRepairs returns the number of kinds of repair for which the vehicles have enough history, and a function
+// that estimates those repairs, most frequent first. Most pages need only the number, which costs much less.
+func (r *Report) ExpectedRepairs() (kinds int, estimate func() []ExpectedRepair) {
 	observed := make([]forecast.Experience, 0, len(r.Vehicles))
 	for _, v := range r.Vehicles {
 		if today := v.Today(r.Now); today.Observed {
 			observed = append(observed, today.Experience)
 		}
 	}
-	for _, rate := range forecast.FitRepairRates(observed) {
+	rates := forecast.FitRepairRates(observed)
+	return len(rates), sync.OnceValue(func() []ExpectedRepair { return expectRepairs(rates, observed) })
+}
+
+func expectRepairs(rates map[string]forecast.RepairRate, observed []forecast.Experience) (expected []ExpectedRepair) {
+	for _, rate := range rates {
 		expected = append(expected, ExpectedRepair{Basis: rate})
 	}
 	for _, experience := range observed {

@@ -23,15 +23,25 @@ type Service struct {
 	Facts  *vehiclefacts.Store
 	Visits *visits.Service
 	Notify *notify.Service
+
+	rosters rosterCache
 }
 
-// Vehicle is one vehicle of a fleet, with its totals for the report's period.
-type Vehicle struct {
+// listing is the part of a Vehicle that does not depend on the report.
+type listing struct {
 	*vehiclefacts.Facts
 	Label  string // the company's name for the vehicle; defaults to the number plate or VIN
 	Plate  string
 	Depot  string
 	Unread bool // true if the desk has not been able to read the vehicle's history
+
+	model    string  // result of Name
+	staysEnd []int64 // see latestEnds
+}
+
+// Vehicle is one vehicle of a fleet, with its totals for the report's period.
+type Vehicle struct {
+	*listing
 	Totals Totals
 
 	// ownedFrom is the start of the company's ownership, as confirmed by staff. The log may record a later sale.
@@ -102,7 +112,9 @@ func (s *Service) Vehicles(ctx context.Context, by authz.Principal) ([]*Vehicle,
 }
 
 // ByLabel orders vehicles by name. A number at the end counts by its value, so that Van 2 precedes Van 10.
-func ByLabel(a, b *Vehicle) int {
+func ByLabel(a, b *Vehicle) int { return byLabel(a.listing, b.listing) }
+
+func byLabel(a, b *listing) int {
 	stem := func(label string) string {
 		return strings.TrimRightFunc(label, func(r rune) bool { return '0' <= r && r <= '9' })
 	}
@@ -110,28 +122,4 @@ func ByLabel(a, b *Vehicle) int {
 		return order
 	}
 	return cmp.Or(cmp.Compare(len(a.Label), len(b.Label)), strings.Compare(a.Label, b.Label), strings.Compare(a.VIN, b.VIN))
-}
-
-func (s *Service) load(tx *store.Tx, by authz.Principal) ([]*Vehicle, error) {
-	fleet, err := store.All(tx, func(row store.Row) (_ *Vehicle, err error) {
-		var v Vehicle
-		var vin string
-		var version int64
-		if err := row.Scan(&vin, &version, &v.Label, &v.Plate, &v.Depot); err != nil {
-			return nil, err
-		}
-		v.Unread, v.ownedFrom = version == 0, by.OwnedFrom[vin]
-		v.Facts, err = s.Facts.Load(tx, vin, version)
-		return &v, err
-	}, `SELECT c.vin, coalesce(f.version, 0), coalesce(nullif(l.label, ''), nullif(r.plate, ''), c.vin),
-			coalesce(r.plate, ''), coalesce(l.depot, '')
-		FROM client_vehicles c
-		LEFT JOIN vehicle_facts f ON f.vin = c.vin
-		LEFT JOIN fleet_labels l ON l.vin = c.vin
-		LEFT JOIN vehicles v ON v.vin = c.vin
-		LEFT JOIN registrations r ON r.vehicle = v.id AND (c.observed > 0 OR r.customer = c.customer)
-		WHERE c.customer = ?`, by.Client)
-	fleet = slices.DeleteFunc(fleet, func(v *Vehicle) bool { return v.SoldSince(by.Vehicles[v.VIN]) })
-	slices.SortFunc(fleet, ByLabel)
-	return fleet, err
 }

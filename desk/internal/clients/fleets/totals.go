@@ -24,6 +24,12 @@ func (c *Costs) add(amount scalar.Amount) {
 	}
 }
 
+func (c *Costs) merge(other Costs) {
+	for _, amount := range other {
+		c.add(amount)
+	}
+}
+
 // In returns the sum in one currency, or the zero value if there is none.
 func (c Costs) In(currency string) scalar.Amount {
 	for _, sum := range c {
@@ -71,12 +77,8 @@ func (t *Totals) add(other *Totals) {
 	t.Unpriced += other.Unpriced
 	t.DowntimeDays += other.DowntimeDays
 	t.KM += other.KM
-	for _, amount := range other.Cost {
-		t.Cost.add(amount)
-	}
-	for _, amount := range other.measuredCost {
-		t.measuredCost.add(amount)
-	}
+	t.Cost.merge(other.Cost)
+	t.measuredCost.merge(other.measuredCost)
 }
 
 func (t *Totals) addLine(work *Work) {
@@ -104,6 +106,13 @@ func (g Groups) of(name string) *Totals {
 		g[name] = totals
 	}
 	return totals
+}
+
+// merge includes the groups of other vehicles.
+func (g Groups) merge(other Groups) {
+	for name, totals := range other {
+		g.of(name).add(totals)
+	}
 }
 
 // Ranked returns the names of the groups in descending order of their number of repairs.

@@ -1,8 +1,12 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/milepost-log/milepost/certs"
@@ -34,18 +38,30 @@ func PortalUser(tx *store.Tx, account int64) (User, error) {
 	if err != nil {
 		return User{}, err
 	}
-	user.Vehicles, user.OwnedFrom = map[string]time.Time{}, map[string]time.Time{}
-	_, err = store.All(tx, func(row store.Row) (vin string, err error) {
-		var since, ownedFrom time.Time
-		err = row.Scan(&vin, &since, &ownedFrom)
-		user.Vehicles[vin], user.OwnedFrom[vin] = since, ownedFrom
-		return vin, err
-	}, `SELECT vin, since, owned_from FROM client_vehicles WHERE customer = ?`, user.Client)
-	if err != nil {
+	if err := user.loadVehicles(tx); err != nil {
 		return User{}, err
 	}
 	user.Signer, err = portalKeyAccount(tx)
 	return user, err
+}
+
+// loadVehicles runs for every request. It reads the vehicles as one text, because a row for each vehicle of a large
+// fleet takes three times as long.
+func (u *User) loadVehicles(tx *store.Tx) error {
+	text, err := store.Value[string](tx, `SELECT coalesce(group_concat(concat_ws(x'0a', vin, since, owned_from), x'0a'), '')
+		FROM client_vehicles WHERE customer = ?`, u.Client)
+	fields := strings.Split(text, "\n")
+	if text == "" {
+		fields = nil
+	}
+	u.Vehicles, u.OwnedFrom = make(map[string]time.Time, len(fields)/3), make(map[string]time.Time, len(fields)/3)
+	for row := range slices.Chunk(fields, 3) {
+		since, sinceErr := strconv.ParseInt(row[1], 10, 64)
+		ownedFrom, ownedErr := strconv.ParseInt(row[2], 10, 64)
+		err = cmp.Or(err, sinceErr, ownedErr)
+		u.Vehicles[row[0]], u.OwnedFrom[row[0]] = store.Time(since), store.Time(ownedFrom)
+	}
+	return err
 }
 
 // UsersOf returns the open accounts of a client, without their vehicles.

@@ -89,11 +89,16 @@ func (c timeColumn) Scan(stored any) error {
 	if !ok && stored != nil {
 		return fmt.Errorf("time column has type %T", stored)
 	}
-	*c.target = time.Time{}
-	if milliseconds != 0 {
-		*c.target = time.UnixMilli(milliseconds).UTC()
-	}
+	*c.target = Time(milliseconds)
 	return nil
+}
+
+// Time converts a stored time, in which 0 stands for the zero time.
+func Time(milliseconds int64) time.Time {
+	if milliseconds == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(milliseconds).UTC()
 }
 
 // JSONColumn stores a value as JSON text. It serves as both a query argument and a scan target.
