@@ -46,6 +46,7 @@ type world struct {
 
 	timeline
 	systems   systems
+	outside   outside
 	random    *rand.Rand
 	vehicles  []*vehicle              // the garage's vehicles; see world.vehicle
 	followers []func(context.Context) // background work that starts once the clock has reached the present
@@ -114,6 +115,7 @@ func (w *world) start(cfg Config) string {
 	if cfg.Page != nil {
 		w.startWebsite(cfg)
 	}
+	w.startOutside(filepath.Join(cfg.Dir, "mail"))
 	w.startDesks(cfg) // meanwhile the nodes elect their leader
 	electing, elected := context.WithTimeout(w.ctx, time.Minute)
 	defer elected()
@@ -228,6 +230,7 @@ func (w *world) startDesks(cfg Config) {
 		if slices.ContainsFunc(roles, func(other role) bool { return other.member == r.member && !other.role.IsStaff() }) {
 			s.portal, address = w.listen(0)
 			config.PortalURL = address.String()
+			w.check(w.outside.connect(&config))
 		}
 		sites[r.member] = s
 		opening.Go(func() (err error) {

@@ -121,6 +121,10 @@ func testWaitingWork(t *testing.T, _ *world, v *visitor) {
 }
 
 func testMenus(t *testing.T, _ *world, v *visitor) {
+	for _, id := range customerDataRoles {
+		v.as(id)
+		desktest.Eventually(t, func() error { return shows(v.get("/mail"), unknownMailbox, "No such mailbox") })
+	}
 	for _, r := range slices.Concat(roles, functionRoles()) {
 		for _, path := range v.as(r.ID).Menu().URLs("^/") {
 			if page := v.get(path); page.Has(msg("agenda.empty")) {
@@ -137,6 +141,7 @@ func testBusiness(t *testing.T, w *world, _ *visitor) {
 	}{
 		{garage, `SELECT count(*) FROM registrations WHERE plate <> '' AND customer IS NOT NULL`, vehicleCount},
 		{garage, `SELECT count(*) FROM client_vehicles`, 41},
+		{garage, `SELECT count(*) FROM webhook_destinations`, 1},
 		{garage, `SELECT count(DISTINCT stage) FROM visits`, 7},
 		{garage, `SELECT count(*) FROM applications`, 1},
 		{garage, `SELECT count(*) FROM part_requests`, 2},

@@ -10,14 +10,20 @@ import (
 	"github.com/milepost-log/milepost/internal/forecast/dataset"
 )
 
-// importPrices gives the garage a file of used-vehicle prices for every second month of the past year.
+// importPrices gives the garage a file of used-vehicle prices for every second month of the past year. The manufacturer
+// and the insurer get the latest file.
 func importPrices(w *world) {
 	w.today(func() {
-		u := w.users["administrator"]
+		importers := []string{"administrator", "manufacturer_administrator", "insurer"}
 		for monthsAgo := 0; monthsAgo <= 12; monthsAgo += 2 {
 			month := time.Date(w.present.Year(), w.present.Month()-time.Month(monthsAgo), 1, 0, 0, 0, 0, time.UTC)
 			file := outlook.PriceFile{Month: month.Format("2006-01"), Source: "Invented listings", Currency: "EUR"}
-			w.check(u.desk.Outlook.ImportPrices(w.ctx, u.Principal, file, dataset.Kilometres, w.listings(month)))
+			listings := w.listings(month)
+			for _, id := range importers {
+				u := w.users[id]
+				w.check(u.desk.Outlook.ImportPrices(w.ctx, u.Principal, file, dataset.Kilometres, listings))
+			}
+			importers = importers[:1]
 		}
 	})
 }

@@ -103,4 +103,5 @@ var scenes = []func(*world){
 	countReadings,
 	investigateRenewals,
 	inviteColleagues,
+	useOutside,
 }

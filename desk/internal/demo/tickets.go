@@ -21,9 +21,14 @@ func askForHelp(w *world) {
 			4, "parts_buyer", "manufacturer", "Saturday deliveries",
 			"Does your courier deliver on Saturdays?", "Only for orders that we receive by noon on Friday.",
 		},
+		{0, "owner", "reception", "Winter tyres", "Can you store my winter tyres?", "Yes. Leave them when you collect the car."},
 		{1, "parts_buyer", "manufacturer", "Superseded brake pads", "Do the new front pads fit a 2019 Clio?", ""},
 	} {
-		w.at(w.ago(t.daysAgo, 9), func() {
+		at := w.present
+		if t.daysAgo > 0 {
+			at = w.ago(t.daysAgo, 9)
+		}
+		w.at(at, func() {
 			client, staff := w.users[t.client], w.users[t.staff]
 			question := helpdesk.Post{FormID: w.newID(), Priority: helpdesk.Normal, Subject: t.subject, Body: t.body}
 			if t.reply == "" {
