@@ -135,6 +135,24 @@ func TestHistoryHasOneEntryPerVisit(t *testing.T) {
 	}
 }
 
+func TestPartsStayWithTheirOrder(t *testing.T) {
+	t.Parallel()
+	h, ago := driven()
+	const order = `{"service_type":"repair","order_no":%q,"reading_in":%q,"lines":[{"work_type":"brakes","pay":"customer"}]}`
+	const part = `{"no":%q,"origin":"oem","quantity_100":100,"reading_ref":%q}`
+	first, second := h.Read("garage", ago(10), 43_000, "KMT"), h.Read("garage", ago(10), 43_055, "KMT")
+	h.Add("garage", ago(10), "part.fitted/1", bodyOf(part, "P-2", second))
+	h.Add("garage", ago(10), "service.visit/1", bodyOf(order, "A-1", first))
+	h.Add("garage", ago(10), "service.visit/1", bodyOf(order, "A-2", second))
+	h.Add("garage", ago(10), "part.fitted/1", bodyOf(part, "P-1", first))
+	events := answerIn("en", h).History()
+	for i, want := range [][2]string{{"43,055 km", "P-2"}, {"43,000 km", "P-1"}} {
+		if e := events[i]; e.Mileage != want[0] || len(e.Records) != 3 || !strings.Contains(fmt.Sprint(e.Details), want[1]) {
+			t.Errorf("entry %d is %s, %s, %q; want %q", i, e.Mileage, e.What, e.Details, want)
+		}
+	}
+}
+
 func TestServiceAdviceIsInTheOdometersUnit(t *testing.T) {
 	t.Parallel()
 	h, ago := driven()

@@ -172,9 +172,19 @@ func (g groups) joinCited(records []*verify.Result) (joined map[*verify.Result]b
 // If they cite no reading, it adds the first of that day's readings that no record cites.
 func (g groups) joinSameDay(records []*verify.Result, cited map[*verify.Result]bool) {
 	work, ordered, read := map[authorDay]*verify.Result{}, map[authorDay]bool{}, map[authorDay]bool{}
+	// ofOrder marks the readings and work that joinCited has tied to a repair order.
+	roots, ofOrder := map[*verify.Result]bool{}, map[*verify.Result]bool{}
+	for _, e := range records {
+		roots[g.root(e)] = roots[g.root(e)] || rank(e) == rankVisit
+	}
+	for _, e := range records {
+		ofOrder[e] = roots[g.root(e)]
+	}
 	for _, e := range records {
 		day, isOrder := authorDayOf(e), rank(e) == rankVisit
 		switch {
+		case !isOrder && ofOrder[e]: // joining it to another order of that day would merge the two
+			continue
 		case isOrder && ordered[day]:
 			work[day] = e // later records belong to this order
 		case isWorkshop(e):
