@@ -43,6 +43,12 @@ func approveClaim(daysAgo int) caseStep {
 	return caseStep{daysAgo, "manufacturer", "decide", []string{"line0", "yes"}}
 }
 
+func reduceClaim(daysAgo int, amount string) caseStep {
+	return caseStep{daysAgo, "manufacturer", "decide", []string{
+		"line0", "yes", "amount0", amount, "why", "The standard time for this repair is one hour.",
+	}}
+}
+
 func refuseClaim(daysAgo int) caseStep {
 	return caseStep{daysAgo, "manufacturer", "decide", []string{
 		"line0", "no", "reason", "wear", "why", "The photo shows ordinary wear, which the warranty excludes.",
@@ -87,7 +93,7 @@ func claimWarranty(w *world) {
 		},
 		{
 			claimApproved, 4, "OR-2030", "The radiator leaks at a seam.", "Replace the radiator", "cooling", "427.80",
-			[]caseStep{approveClaim(2)},
+			[]caseStep{reduceClaim(2, "389.00")},
 		},
 		{claimForParts, 2, "OR-2034", "The turbocharger whistles.", "Replace the turbocharger", "engine", "312.00", nil},
 		{claimFiled, 1, "OR-2041", "The water pump leaks at the shaft seal.", "Replace the water pump", "cooling", "381.40", nil},
@@ -98,6 +104,7 @@ func claimWarranty(w *world) {
 			"broken", claim.fault, "order", claim.order, "work0", claim.work, "group0", claim.group, "price0", claim.price,
 			"file:photo", "",
 		}}
+		filing.fields = append(filing.fields, "hours0", "1.5", "part0", fmt.Sprintf("82%05d", claim.vehicle*137))
 		if claim.vehicle == claimForParts {
 			filing.fields = append(filing.fields, "parts", "yes", "file:specialist_report", "")
 		}
