@@ -1,7 +1,10 @@
 package register
 
 import (
+	"errors"
+
 	"github.com/milepost-log/milepost/desk/internal/platform"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
@@ -15,13 +18,14 @@ import (
 // Area holds the services of this area and of those below it.
 type Area struct {
 	*platform.Area
-	Customers *customers.Service
-	Clients   *clientaccounts.Service
-	Vehicles  *vehicles.Service
-	Facts     *vehiclefacts.Collector
-	Recalls   *recalls.Service
-	Records   *recording.Service
-	Imports   *imports.Service
+	Customers   *customers.Service
+	Clients     *clientaccounts.Service
+	Vehicles    *vehicles.Service
+	Facts       *vehiclefacts.Collector
+	Recalls     *recalls.Service
+	OpenRecalls recalls.Lookup
+	Records     *recording.Service
+	Imports     *imports.Service
 
 	// OrdersOf returns a vehicle's repair orders, and nothing if the user may not see them. The workshop area sets it.
 	OrdersOf func(r *ui.Request, vin string) (VehicleOrders, error)
@@ -41,7 +45,10 @@ func New(below *platform.Area) *Area {
 	a.Model.Observe(a.Facts.Observe)
 	a.Model.Observe(recording.ObserveDecisions)
 	a.Recalls = recalls.New(a.DB, a.Log, a.Jobs)
-	a.Model.ObserveCampaigns(a.Recalls.NoteChange)
+	a.OpenRecalls = recalls.NewLookup(a.Recalls, a.Model)
+	a.Model.ObserveCampaigns(func(tx *store.Tx, number string) error {
+		return errors.Join(a.Recalls.NoteChange(tx, number), a.OpenRecalls.NoteChange(tx, number))
+	})
 	a.Model.Observe(a.Recalls.Observe)
 	a.Records = &recording.Service{
 		DB: a.DB, Log: a.Log, Model: a.Model, Submit: a.Submit, Attachments: a.Attachments, Customers: a.Customers,

@@ -168,7 +168,10 @@ func Recalls(a *Area) platform.Feature {
 			Boards:  []ui.BoardSource{a.recallBoard},
 			Finders: []ui.Finder{a.recallFinder()},
 		},
-		Data: privacy.Data{Impersonal: []string{"campaigns", "recall_corrections", "recall_notices"}},
+		Data: privacy.Data{Impersonal: []string{
+			"campaigns", "recall_corrections", "recall_notices", "recall_index", "recall_index_vehicles",
+		}},
+		Tasks: []jobs.Task{{Name: "recall_index", Every: 10 * time.Minute, Run: a.OpenRecalls.Prepare}},
 	}
 }
 

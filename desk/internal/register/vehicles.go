@@ -94,6 +94,7 @@ type cardView struct {
 	Path         string
 	Registration customers.Registration
 	Unavailable  *i18n.Error // why the history cannot be shown; the card then has only the desk's own data
+	OpenRecalls  []form.Fact // only if Unavailable is set
 	ShareForm    form.View
 	Pager        ui.Pager
 	Tab          VehicleTab
@@ -137,6 +138,7 @@ func (p vehiclePages) renderCard(r *ui.Request, vin string, tab VehicleTab, shar
 		}
 		listed = slices.Contains(matches, vin)
 	}
+	status := ui.FormStatus(shareErrors)
 	switch {
 	case cardErr == nil:
 		view.Card, view.Pager = card, r.Pager("after", card.Timeline.Next)
@@ -144,15 +146,25 @@ func (p vehiclePages) renderCard(r *ui.Request, vin string, tab VehicleTab, shar
 		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, vehicles.ErrUnknown
 	case view.Registration.Revision > 0 && logclient.IsUnavailable(cardErr):
 		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, errHistoryOffline
+	case view.CanCheckIn && errors.Is(cardErr, vehicles.ErrUnknown): // a new customer's vehicle
+		view.Card, view.Unavailable = &vehicles.Card{VIN: vin}, vehicles.ErrUnknown
+		status, _ = ui.Explain(cardErr)
 	default:
 		return cardErr
+	}
+	if view.Unavailable != nil && r.Principal.Role.IsStaff() && r.HostIs("DLR") {
+		open, err := p.OpenRecalls.Find(r.Context(), r.Principal, vin)
+		if err != nil {
+			return err
+		}
+		view.OpenRecalls = open.Facts()
 	}
 	if view.Orders, err = p.OrdersOf(r, vin); err != nil {
 		return err
 	}
 	view.Tabs = VehicleTabs(view.Card, tab, len(view.Orders.Table.Rows) > 0)
 	page := ui.Page{Template: "card", Title: i18n.Raw(view.Title()), Section: "cars", URL: tab.Path(vin)}
-	return r.Render(ui.FormStatus(shareErrors), page, view)
+	return r.Render(status, page, view)
 }
 
 func shareForm(vin string, errs form.Errors) form.View {
