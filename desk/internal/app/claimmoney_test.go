@@ -296,7 +296,8 @@ func TestClaimMoneyAddsUp(t *testing.T) {
 				c.approved, c.state = award, "partly"
 				if c.limit() == 0 {
 					c.state = "refused"
-				} else if award == c.claimed || min(award[0], award[1]) > 0 && award[0] != c.claimed[0] && award[1] != c.claimed[1] {
+				} else if award == c.claimed ||
+					min(award[0], award[1]) > 0 && award[0] != c.claimed[0] && award[1] != c.claimed[1] {
 					c.state = "approved"
 				}
 			}

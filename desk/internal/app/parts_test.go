@@ -185,7 +185,7 @@ func TestWornAndWarrantyParts(t *testing.T) {
 	p.addWarranty(100)
 	p.fileClaim().WantStatus(http.StatusOK)
 	orderPads(dealer, p.vin, "warranty", "yes").WantStatus(http.StatusUnprocessableEntity)
-	claim := p.fileClaim("order", "W-2", "parts", "yes", "file:specialist_report", evidencePDF).Path
+	claim := p.fileClaim("order", "W-2", "work0", "Hose", "parts", "yes", "file:specialist_report", evidencePDF).Path
 	free := orderPads(dealer, p.vin, "warranty", "yes").Shows(msg("parts.state.warranty_review"))
 	free.Labelled(msg("parts.total")).ShowsExactly("0.00 EUR")
 	order = free.Path

@@ -88,7 +88,10 @@ func closedCases(r *ui.Request, service *casework.Service) (ui.Table, error) {
 		row := register.VehicleCells(r, vehicles.Summary{VIN: c.VIN, Name: c.Vehicle, Plate: c.Plate, Customer: c.Customer})
 		row[0].URL = casework.CasePath(c.VIN, c.ID)
 		table.Rows = append(table.Rows, append(row,
-			ui.Cell{Text: vehicles.CodeLabel("case.kind", c.Kind), Detail: i18n.Join(i18n.Raw(c.Order), casework.Summary(c.Figures))},
+			ui.Cell{
+				Text:   vehicles.CodeLabel("case.kind", c.Kind),
+				Detail: i18n.Join(i18n.Raw(c.Order), casework.Summary(c.Figures)),
+			},
 			ui.Cell{Text: vehicles.CodeLabel("case.state", c.State)},
 		))
 	}

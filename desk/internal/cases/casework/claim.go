@@ -61,7 +61,8 @@ func (s *Service) prepareClaim(ctx context.Context, r Request, o *opening) (err 
 		if rest := money.claimed[i].Amount; money.isReduced(money.inForce, i) {
 			rest.Hundredths -= money.inForce.lines[i].Amount.Hundredths
 			o.lines = append(o.lines, initialLine{
-				work: line.Get("correction").Str, group: line.Get("work_type").Str, campaign: line.Get("campaign").Str, amount: rest,
+				work: line.Get("correction").Str, group: line.Get("work_type").Str,
+				campaign: line.Get("campaign").Str, amount: rest,
 			})
 		}
 	}
@@ -82,7 +83,8 @@ func (o *opening) claim() *action {
 	}
 	lineFields, rows := o.claimLineFields()
 	var confirmation []form.Field
-	if markDuplicates(o.related, o.host, o.proposedClaim(rows, failedOn)); slices.ContainsFunc(o.related, RelatedClaim.isDuplicate) {
+	markDuplicates(o.related, o.host, o.proposedClaim(rows, failedOn))
+	if slices.ContainsFunc(o.related, RelatedClaim.isDuplicate) {
 		confirmation = []form.Field{required(duplicateField(o.related))}
 	}
 	return &action{
@@ -269,7 +271,8 @@ func (o *opening) parseClaimLines(in input, rows int) (lines []jcs.Value, amount
 		amounts = append(amounts, submit.Amount{Field: "cost", Value: price.String(), Line: len(lines)})
 		line := jcs.Make(text("correction", work), text("pay", "warranty"), text("work_type", in.text(groupField)))
 		if campaign, ok := strings.CutPrefix(in.text(groupField), recallPrefix); ok {
-			line = jcs.Make(text("correction", work), text("pay", "campaign"), text("work_type", "recall"), text("campaign", campaign))
+			line = jcs.Make(text("correction", work), text("pay", "campaign"), text("work_type", "recall"),
+				text("campaign", campaign))
 		}
 		lines = append(lines, withLineDetails(line, in, i, errs))
 	}

@@ -94,7 +94,8 @@ func (c *caseFile) claimStatusStatements(r *record.Record) []i18n.Message {
 
 // needsNoCover reports whether a reason only notes that no warranty applies to a claim for recall work.
 func (c *caseFile) needsNoCover(reason string) bool {
-	return reason == "no_cover" && !slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.Outcome == "refused" }) &&
+	return reason == "no_cover" &&
+		!slices.ContainsFunc(c.Decisions, func(d cases.Decision) bool { return d.Outcome == "refused" }) &&
 		!slices.ContainsFunc(c.claimLines(), func(line jcs.Value) bool { return !line.Has("campaign") })
 }
 
