@@ -152,11 +152,22 @@ const (
 // Await waits briefly for the log's response to a form and for its uploads, then returns the progress so far.
 // An outage is not an error: the records are then still pending.
 func (s *Service) Await(ctx context.Context, formID string) (outcome Outcome, err error) {
-	err = s.waitUntil(ctx, func(tx *store.Tx) (done bool, err error) {
+	var finished bool
+	err = s.waitUntil(ctx, func(tx *store.Tx) (bool, error) {
+		// Every job's progress wakes every waiting user, so the first check uses only the small index.
+		pending, err := store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM records r INDEXED BY records_outstanding
+			WHERE `+inState+` AND r.form_id >= ? AND r.form_id < ?)`, Pending, formID, formID+"0")
+		if pending || err != nil {
+			return false, err
+		}
 		outcome, err = OutcomeOf(tx, formID)
-		return !outcome.Has(Pending) && outcome.Uploading == 0, err
+		finished = outcome.Uploading == 0
+		return finished, err
 	})
-	return outcome, err
+	if err != nil || finished {
+		return outcome, err
+	}
+	return store.Read(ctx, s.cfg.DB, func(tx *store.Tx) (Outcome, error) { return OutcomeOf(tx, formID) })
 }
 
 func (s *Service) waitUntil(ctx context.Context, done func(*store.Tx) (bool, error)) error {
