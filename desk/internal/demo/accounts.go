@@ -52,6 +52,9 @@ func (w *world) addAccount(member string, p authz.Principal) user {
 		p = withVehicles.Principal
 		return err
 	}))
+	if p.Client != 0 { // no mail is sent while the clock is in the past, so it would expire; see useOutside
+		w.check(d.Notify.Subscribe(w.ctx, p, nil))
+	}
 	return user{Principal: p, desk: d}
 }
 

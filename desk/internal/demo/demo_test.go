@@ -123,7 +123,7 @@ func testWaitingWork(t *testing.T, _ *world, v *visitor) {
 func testMenus(t *testing.T, _ *world, v *visitor) {
 	for _, id := range customerDataRoles {
 		v.as(id)
-		desktest.Eventually(t, func() error { return shows(v.get("/mail"), unknownMailbox, "No such mailbox") })
+		desktest.Eventually(t, func() error { return shows(v.get("/mail"), unknownMailbox, "550 5.1.1") })
 	}
 	for _, r := range slices.Concat(roles, functionRoles()) {
 		for _, path := range v.as(r.ID).Menu().URLs("^/") {

@@ -95,9 +95,15 @@ func saveMail(conn *textproto.Conn, dir string) error {
 	return errors.Join(err, file.Close())
 }
 
-// useOutside gives both desks with a portal a webhook destination, and an invitation whose address has a typo.
+// useOutside subscribes the clients to mail. It gives both desks with a portal a webhook destination, and an invitation
+// whose address has a typo.
 func useOutside(w *world) {
 	w.today(func() {
+		for _, u := range w.users {
+			if u.Client != 0 {
+				w.check(u.desk.Notify.Subscribe(w.ctx, u.Principal, notify.Kinds))
+			}
+		}
 		for i, client := range []string{"fleet_client", "parts_buyer"} {
 			admin := w.users[customerDataRoles[i]]
 			_, _, err := admin.desk.Webhooks.Add(w.ctx, admin.Principal, w.newID(), w.outside.webhooks+"/crm", webhooks.Topics)
