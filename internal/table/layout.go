@@ -19,6 +19,8 @@ type Layout struct {
 	// IgnoreOthers permits further columns, for files that another program exports. Otherwise they are refused,
 	// because the data in a misspelt column would be dropped silently.
 	IgnoreOthers bool
+	// Malformed, if set, receives each malformed row, and reading continues.
+	Malformed func(*RowError)
 }
 
 // Columns returns the required columns, followed by the optional ones.
@@ -37,6 +39,12 @@ func (r Record) Get(column string) string {
 		return r.cells[i]
 	}
 	return ""
+}
+
+// Has reports whether the file has a column.
+func (r Record) Has(column string) bool {
+	_, ok := r.columns[column]
+	return ok
 }
 
 // RowError locates a malformed row or an invalid cell. Its code is import_row.
@@ -95,6 +103,9 @@ func (l Layout) Read(in io.Reader, visit func(Record) error) error {
 			return err
 		case count == l.MaxRows:
 			return rowCountError{fault.New("import_too_long", "", fmt.Sprintf("the file has more than %d rows", count))}
+		case row.Err != nil && l.Malformed != nil:
+			l.Malformed(&RowError{Line: row.Line, Err: row.Err})
+			continue
 		case row.Err != nil:
 			return &RowError{Line: row.Line, Err: row.Err}
 		}

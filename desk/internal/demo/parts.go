@@ -71,7 +71,7 @@ func (w *world) trade(s supply, intervalDays int) {
 // stock imports the catalogue, and books most of its parts into a warehouse.
 func (w *world) stock(seller user) {
 	d := seller.desk
-	_, err := d.Parts.Import(w.ctx, seller.Principal, parts.Replace, catalogueFile())
+	_, err := d.Parts.Import(w.ctx, seller.Principal, parts.Options{Mode: parts.Replace}, catalogueFile())
 	received := orders.Booking{Kind: parts.Received}
 	for _, p := range catalogue() {
 		item := orders.BookedItem{Warehouse: "Central", Number: p.number, Quantity: int64(w.between(20, 90))}

@@ -22,6 +22,8 @@ type Area struct {
 	Billing *billing.Service
 	Parts   *parts.Service
 	Orders  *orders.Service
+
+	previews previews
 }
 
 // New builds the services.

@@ -38,11 +38,11 @@ func (a partsAPI) endpoints() []api.Endpoint {
 		{ID: "searchParts", Pattern: "GET /parts", Summary: "Search the catalogue", Scope: readCatalogue,
 			Query: []string{"q", "vin", "model", "year", "available", "after"}, Handler: api.Handle(a.search)},
 		{ID: "replaceCatalogue", Pattern: "PUT /catalogue", Summary: "Replace the catalogue with a CSV or XLSX file",
-			Scope: writeCatalogue, Handler: a.importCatalogue(parts.Replace)},
-		{ID: "updateCatalogue", Pattern: "PATCH /catalogue", Summary: "Add or replace the parts in a CSV or XLSX file",
-			Scope: writeCatalogue, Handler: a.importCatalogue(parts.Update)},
+			Scope: writeCatalogue, Query: []string{"test", "merge"}, Handler: a.importCatalogue(parts.Replace)},
+		{ID: "updateCatalogue", Pattern: "PATCH /catalogue", Summary: "Add or update the parts in a CSV or XLSX file",
+			Scope: writeCatalogue, Query: []string{"test", "merge"}, Handler: a.importCatalogue(parts.Update)},
 		{ID: "bookStock", Pattern: "POST /stock", Summary: "Book a delivery or a stocktake",
-			Scope: writeStock, Keyed: true, Handler: api.Handle(a.book)},
+			Scope: writeStock, Query: []string{"test"}, Keyed: true, Handler: api.Handle(a.book)},
 		{ID: "listOrders", Pattern: "GET /orders", Summary: "List orders, newest first",
 			Scope: readOrders, Query: []string{"state", "after"}, Handler: api.Handle(a.listOrders)},
 		{ID: "placeOrder", Pattern: "POST /orders", Summary: "Place or test an order",
@@ -96,12 +96,25 @@ func (a partsAPI) search(r *ui.Request, _ api.None) (result page[part], err erro
 
 func (a partsAPI) importCatalogue(mode parts.Mode) api.Handler {
 	return api.Handle(func(r *ui.Request, file tableFile) (parts.Version, error) {
-		return a.Parts.Import(r.Context(), r.Principal, mode, file)
+		test, err := boolean(r, "test")
+		merge, mergeErr := boolean(r, "merge")
+		if err := cmp.Or(err, mergeErr); err != nil {
+			return parts.Version{}, err
+		}
+		return a.Parts.Import(r.Context(), r.Principal, parts.Options{Mode: mode, Merge: merge, Test: test}, file)
 	})
 }
 
-func (a partsAPI) book(r *ui.Request, booking orders.Booking) (booked, error) {
-	return booked{len(booking.Items)}, a.Orders.Book(r.Context(), r.Principal, api.Key(r), booking)
+func (a partsAPI) book(r *ui.Request, booking orders.Booking) (result booked, err error) {
+	result.Items = len(booking.Items)
+	switch test, err := boolean(r, "test"); {
+	case err != nil:
+		return result, err
+	case test:
+		result.Changes, err = a.Orders.TestBooking(r.Context(), r.Principal, booking)
+		return result, err
+	}
+	return result, a.Orders.Book(r.Context(), r.Principal, api.Key(r), booking)
 }
 
 func (a partsAPI) listOrders(r *ui.Request, _ api.None) (page[order], error) {

@@ -51,7 +51,8 @@ func newPart(o parts.Offer) part {
 }
 
 type booked struct {
-	Items int `json:"items"`
+	Items   int                  `json:"items"`
+	Changes []orders.StockChange `json:"changes,omitempty" doc:"in a test: the quantities before and after"`
 }
 
 type order struct {
@@ -67,6 +68,7 @@ type order struct {
 	Total     int64      `json:"total" doc:"as ordered, including the fee"`
 	Lines     []line     `json:"lines"`
 	Shipments []shipment `json:"shipments,omitempty"`
+	Changes   []string   `json:"changes,omitempty" doc:"how the order differs from the buyer's request"`
 }
 
 type line struct {
@@ -82,6 +84,7 @@ type line struct {
 	BackOrdered  int64  `json:"back_ordered"`
 	Shipped      int64  `json:"shipped"`
 	Cancelled    int64  `json:"cancelled"`
+	orders.Schedule
 }
 
 type shipment struct {
@@ -96,11 +99,15 @@ func newOrder(o *orders.Order) order {
 		ID: o.ID, Revision: o.Revision, State: o.State, Client: o.Client, Buyer: o.ClientName, Day: o.Day, Terms: o.Terms,
 		Currency: o.Currency, Fee: o.Fee, Total: o.Total().Hundredths,
 	}
+	for _, change := range o.Deviations() {
+		view.Changes = append(view.Changes, change.String())
+	}
 	for _, l := range o.Lines {
 		view.Lines = append(view.Lines, line{
 			ID: l.ID, Number: l.Number, Name: l.Name, VIN: l.VIN, FitUnchecked: l.FitUnchecked,
 			Quantity: l.Quantity, Price: l.Price, Promised: l.Promised,
 			Reserved: l.Reserved(), BackOrdered: l.BackOrdered(), Shipped: l.Shipped, Cancelled: l.Cancelled,
+			Schedule: l.Schedule,
 		})
 	}
 	for _, s := range o.Shipments {

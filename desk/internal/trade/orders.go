@@ -90,10 +90,22 @@ func summarise(v *view, o *orders.Order) {
 		if l.Cancelled < l.Quantity {
 			promised = ui.DayCell(l.Promised)
 		}
+		if l.Earliest != "" {
+			promised.Detail = i18n.M("parts.not_before", "date", i18n.Day(l.Earliest))
+		}
+		if l.Whole {
+			promised.Detail = i18n.Join(promised.Detail, label("one_shipment"))
+		}
 		addRow(&lines.Table, partCell(l.Number, l.Name), vehicle, ui.NumberCell(l.Quantity), ui.MoneyCell(o.Amount(l.Price)),
 			ui.Cell{Text: progress(l)}, promised)
 	}
 	v.add(lines)
+	if o.Note != "" {
+		v.add(section{Title: label("note"), Text: i18n.Raw(o.Note)})
+	}
+	for _, change := range o.Deviations() {
+		v.notice("warn", change)
+	}
 }
 
 func progress(l orders.Line) i18n.Message {

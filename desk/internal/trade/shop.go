@@ -163,6 +163,9 @@ func post(build screen, act func(*ui.Request, input) error) ui.Handler {
 		if !v.restore(in, errs, status == http.StatusConflict) {
 			v.notice("bad", reason)
 		}
+		if problems, ok := problemSection(refusal); ok {
+			v.Sections = slices.Insert(v.Sections, min(1, len(v.Sections)), problems)
+		}
 		return v.render(r, status)
 	}
 }

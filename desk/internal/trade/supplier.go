@@ -74,7 +74,7 @@ func (p shopPages) warehouses(r *ui.Request, v *view) error {
 	confirmBooking(r, v)
 	v.add(section{Text: label("stock.help"), Table: list, Forms: []*form.View{
 		foldedForm("warehouse", required("name", form.Text), required("days", form.Text)),
-		foldedForm("book", bookingKind(), tableField(orders.StockLayout)),
+		withPreview(foldedForm("book", bookingKind(), tableField(orders.StockLayout))),
 	}})
 	return p.addStock(r, v, settings.Warehouses)
 }
@@ -107,11 +107,27 @@ func (p shopPages) postWarehouses(r *ui.Request, in input) error {
 		w := parts.Warehouse{Name: in.text("name"), Days: in.number("days")}
 		return proceed(r, r.URL.Path, p.Orders.SaveWarehouse(r.Context(), r.Principal, w))
 	}
-	items, err := orders.ParseStock(in.file())
+	file, err := p.previews.receive(r, in.Files)
 	if err != nil {
 		return err
 	}
-	return p.book(r, in, items...)
+	items, err := orders.ParseStock(file.data)
+	if err != nil {
+		return err
+	}
+	if in.Values.Set("id", file.key); !file.preview {
+		return p.book(r, in, items...)
+	}
+	booking := orders.Booking{Kind: parts.MovementKind(in.text("kind")), Items: items}
+	changes, err := p.Orders.TestBooking(r.Context(), r.Principal, booking)
+	if err != nil {
+		return err
+	}
+	list := section{Title: label("movement." + in.text("kind")), Table: newTable("part", "warehouse", "before", "after")}
+	for _, c := range changes {
+		addRow(&list.Table, ui.TextCell(c.Number), ui.TextCell(c.Warehouse), ui.NumberCell(c.Before), ui.NumberCell(c.After))
+	}
+	return previewPage(r, p.previews.confirmation(r, file, label("do.book"), "kind"), list).render(r, http.StatusOK)
 }
 
 func (p shopPages) pricing(r *ui.Request, v *view) error {
@@ -125,8 +141,8 @@ func (p shopPages) pricing(r *ui.Request, v *view) error {
 			ui.NumberCell(version.Changed), ui.NumberCell(version.Withdrawn))
 	}
 	list.Pager = r.Pager("after", versions.Next)
-	upload := foldedForm("import",
-		tableField(parts.CatalogueLayout), choice("mode", options("mode.", parts.Update, parts.Replace)))
+	upload := withPreview(foldedForm("import", tableField(parts.CatalogueLayout),
+		choice("mode", options("mode.", parts.Update, parts.Replace)), choice("repeats", options("repeats.", "refuse", "merge"))))
 	upload.Footnote = i18n.M("parts.import.help", "columns", parts.CatalogueLayout.Optional)
 	v.Title = label("pricing")
 	v.add(section{Title: label("catalogue"), Forms: []*form.View{upload}})
@@ -166,12 +182,36 @@ func (p shopPages) addContracts(r *ui.Request, v *view) error {
 	return nil
 }
 
-func (p shopPages) postPricing(r *ui.Request, in input) (err error) {
+func (p shopPages) postPricing(r *ui.Request, in input) error {
 	if in.text("do") == "discount" {
-		err = p.Parts.SetDiscount(r.Context(), r.Principal,
-			in.number("client"), in.text("group"), in.hundredths("discount", ""))
-	} else {
-		_, err = p.Parts.Import(r.Context(), r.Principal, parts.Mode(in.text("mode")), in.file())
+		return proceed(r, r.URL.RequestURI(), p.Parts.SetDiscount(r.Context(), r.Principal,
+			in.number("client"), in.text("group"), in.hundredths("discount", "")))
 	}
-	return proceed(r, r.URL.RequestURI(), err)
+	file, err := p.previews.receive(r, in.Files)
+	if err != nil {
+		return err
+	}
+	chosen := parts.Options{Mode: parts.Mode(in.text("mode")), Merge: in.text("repeats") == "merge", Test: file.preview}
+	version, err := p.Parts.Import(r.Context(), r.Principal, chosen, file.data)
+	if err != nil || !file.preview {
+		return proceed(r, r.URL.RequestURI(), err)
+	}
+	list := section{Table: newTable("part", "column", "before", "after").Or(r.Printer.Text(label("preview.unchanged")))}
+	if version.Changed+version.Withdrawn > parts.MaxPreviewed {
+		list.Text = i18n.M("parts.preview.first", "limit", parts.MaxPreviewed)
+	}
+	for _, c := range version.Changes {
+		column, before, after := ui.TextCell(c.Column), ui.TextCell(c.Before), ui.TextCell(c.After)
+		if c.Column == "number" && c.Before == "" {
+			column, after = ui.Cell{}, ui.Cell{Tone: "good", Text: label("preview.added")}
+		} else if c.Column == "number" && c.After == "" {
+			column, before, after = ui.Cell{}, ui.Cell{}, ui.Cell{Tone: "warn", Text: label("withdrawn")}
+		}
+		addRow(&list.Table, ui.TextCell(c.Number), column, before, after)
+	}
+	v := previewPage(r, p.previews.confirmation(r, file, label("do.import"), "mode", "repeats"), list)
+	v.tile("menu", i18n.Value(version.Listed))
+	v.tile("changed", i18n.Value(version.Changed))
+	v.tile("withdrawn", i18n.Value(version.Withdrawn))
+	return v.render(r, http.StatusOK)
 }

@@ -161,8 +161,15 @@ func (a Site) serve(r *ui.Request, e Endpoint) (err error) {
 
 // problem is the body of every error response.
 type problem struct {
-	Code    string `json:"code" doc:"stable error code"`
-	Field   string `json:"field,omitempty" doc:"such as items[0].price"`
+	Code    string       `json:"code" doc:"stable error code"`
+	Field   string       `json:"field,omitempty" doc:"such as items[0].price"`
+	Message string       `json:"message"`
+	Rows    []rowProblem `json:"rows,omitempty" doc:"the faults of an uploaded file, up to 1,000"`
+}
+
+type rowProblem struct {
+	Row     int    `json:"row"`
+	Column  string `json:"column,omitempty"`
 	Message string `json:"message"`
 }
 
@@ -182,6 +189,11 @@ func (a Site) sendError(r *ui.Request, err error) error {
 		p.Field = slices.Sorted(maps.Keys(fields))[0]
 	case untranslated:
 		p.Field, p.Message = cause.Where, cause.What
+	}
+	if problems, ok := errors.AsType[*form.Problems](err); ok {
+		for _, row := range problems.List {
+			p.Rows = append(p.Rows, rowProblem{row.Line, row.Column, r.Printer.Text(row.Reason)})
+		}
 	}
 	if errors.Is(err, errInvalidToken) {
 		status = http.StatusUnauthorized

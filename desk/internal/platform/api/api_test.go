@@ -48,7 +48,7 @@ func TestDescriptionNamesSchemasAndStatuses(t *testing.T) {
 		Handler: Handle(func(*ui.Request, order) (listing[order], error) { return listing[order]{}, nil }),
 	}})
 	names := slices.Sorted(maps.Keys(description["components"].(object)["schemas"].(map[string]object)))
-	if want := []string{"Order", "OrderItems", "OrderListing", "Problem"}; !slices.Equal(names, want) {
+	if want := []string{"Order", "OrderItems", "OrderListing", "Problem", "RowProblem"}; !slices.Equal(names, want) {
 		t.Errorf("schemas %q, want %q", names, want)
 	}
 	operation := description["paths"].(map[string]object)["/orders"]["post"].(object)

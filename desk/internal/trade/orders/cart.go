@@ -137,7 +137,13 @@ func (op operation) addItems(cart *Cart, items []Item) error {
 	}
 	for _, item := range items {
 		offer, err := op.findOffer(catalogue, "number", item.Number)
-		if err == nil && offer.Available() < item.Quantity {
+		wanted := item.Quantity
+		for _, other := range cart.Items {
+			if other.Number == offer.Number {
+				wanted += other.Quantity
+			}
+		}
+		if err == nil && offer.Available() < wanted {
 			offer, err = catalogue.Replacement(op.tx, op.by.Client, offer)
 		}
 		if err != nil {

@@ -164,6 +164,9 @@ func (op operation) ship(o *Order, c Change) error {
 		if quantity == 0 {
 			continue
 		}
+		if err := op.checkShipment(*l, QuantityField(i), quantity); err != nil {
+			return err
+		}
 		l.Shipped += quantity
 		shipment.Lines = append(shipment.Lines, ShippedLine{
 			Line: i, Quantity: quantity, Outstanding: l.Outstanding(), Warehouse: l.Reservations[0].Warehouse,

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
@@ -19,12 +20,15 @@ func ParseUBL(data []byte) (Draft, error) {
 	if err != nil {
 		return Draft{}, err
 	}
-	d := Draft{Terms: Terms{Method: Pickup, Address: in.Address, Reference: in.ID}, Currency: in.Currency}
+	d := Draft{Terms: Terms{Method: Pickup, Address: in.Address, Reference: in.ID, Note: in.Note}, Currency: in.Currency}
+	d.expires, d.expected, d.declined = in.Expires, in.Total, in.Other
 	if in.Address != "" {
 		d.Method, d.chooseMethod = Courier, true
 	}
 	for _, line := range in.Lines {
 		item := Item{ID: line.ID, Number: line.Item, Quantity: line.Quantity, Unit: line.Unit}
+		item.Schedule = Schedule{Earliest: line.Earliest, Latest: line.Latest, Whole: line.Whole}
+		item.NoBackOrder = line.NoBackOrder
 		if slices.Contains([]string{"EA", "H87", "NAR", "PCE"}, item.Unit) { // alternative unit codes for "piece"
 			item.Unit = parts.Piece
 		}
@@ -62,16 +66,26 @@ func (s *Service) Document(ctx context.Context, by authz.Principal, id, shipment
 func (o *Order) response(seller, buyer ubl.Party) []byte {
 	response := ubl.OrderResponse{
 		ID: o.Number(), Date: o.Day, OrderID: o.Reference, Code: ubl.Accepted, Currency: o.Currency,
-		Seller: seller, Buyer: buyer,
+		Seller: seller, Buyer: buyer, Address: o.Address, Fee: o.Fee,
 	}
-	if o.State.Undecided() {
+	var changes []string
+	for _, change := range o.Deviations() {
+		changes = append(changes, change.String())
+	}
+	switch response.Note = strings.Join(changes, " "); {
+	case o.State.Undecided():
 		response.Code = ubl.Received
-	} else if o.State == Cancelled {
+	case o.State == Cancelled:
 		response.Code = ubl.Rejected
+	case changes != nil:
+		response.Code = ubl.Changed
 	}
-	for _, l := range o.Lines {
+	for i, l := range o.Lines {
+		if o.State != Cancelled && l.deviations() != nil {
+			response.ChangedLines = append(response.ChangedLines, i)
+		}
 		line := l.document()
-		if line.Quantity = l.Quantity - l.Cancelled; response.Code == ubl.Accepted {
+		if line.Quantity = l.Quantity - l.Cancelled; !o.State.Undecided() && line.Quantity > 0 {
 			line.Promised = l.Promised
 		}
 		response.Lines = append(response.Lines, line)

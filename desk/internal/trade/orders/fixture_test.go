@@ -122,7 +122,7 @@ func (f fixture) count(query string, args ...any) int64 {
 
 func (f fixture) publish(file string) {
 	f.t.Helper()
-	_, err := f.catalogue.Import(f.ctx, supplier, parts.Update, []byte(file))
+	_, err := f.catalogue.Import(f.ctx, supplier, parts.Options{Mode: parts.Update}, []byte(file))
 	f.must(err)
 }
 

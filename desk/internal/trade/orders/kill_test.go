@@ -114,7 +114,7 @@ func (f fixture) trade(seed uint64) {
 		}()
 	}
 	for price := seed % 1000; ; price++ {
-		_, err := f.catalogue.Import(f.ctx, supplier, parts.Update,
+		_, err := f.catalogue.Import(f.ctx, supplier, parts.Options{Mode: parts.Update},
 			fmt.Appendf(nil, "number,name,price\nA,Probe %[1]d,%[1]d\nZ,Probe %[1]d,%[1]d\n", price))
 		check(err)
 	}

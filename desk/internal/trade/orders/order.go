@@ -13,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/verify/cases"
 )
 
 // State is a stage of an order. Its values are stored.
@@ -56,6 +57,9 @@ type Order struct {
 	Lines     []Line     `json:"lines"`
 	Shipments []Shipment `json:"shipments,omitempty"`
 	Events    []Event    `json:"events"`
+
+	Expected *int64   `json:"expected,omitempty"` // the total that a UBL order anticipated
+	Declined []string `json:"declined,omitempty"` // UBL elements whose terms the seller's own terms replace
 }
 
 // Line is a quantity of one part, optionally for one vehicle.
@@ -78,6 +82,9 @@ type Line struct {
 	Cancelled    int64         `json:"cancelled"`
 	// ToFit is the delivered quantity that has not been added to a repair order and is not being returned.
 	ToFit int64 `json:"to_fit"`
+
+	Schedule
+	Dispatch string `json:"dispatch,omitempty"` // first day on which the line may be shipped
 }
 
 // Reservation is stock that is set aside for a line.
@@ -255,8 +262,10 @@ func (s *Service) Awaiting(ctx context.Context, by authz.Principal) (store.Page[
 			Args: []any{store.JSON(&states)}, Key: []string{"+id"},
 		})
 	})
+	today := s.DB.Now().In(cases.ZoneAt(s.WorkingDays(ctx).Zone, 0)).Format(time.DateOnly)
 	page.Items = slices.DeleteFunc(page.Items, func(o *Order) bool {
-		return o.Allows(by, Approve) != nil && o.Allows(by, Ship) != nil
+		due := slices.ContainsFunc(o.Lines, func(l Line) bool { return l.shippable(today) })
+		return o.Allows(by, Approve) != nil && (o.Allows(by, Ship) != nil || !due)
 	})
 	return page, err
 }

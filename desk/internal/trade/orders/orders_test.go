@@ -140,7 +140,7 @@ func TestBackOrdersAreFilledOldestFirst(t *testing.T) {
 	first, second := f.order(buyer, draftOf("oil1", 2)), f.order(rival, draftOf("oil1", 2))
 	third := f.order(buyer, draftOf("oil1", 3))
 	reserved := func(o *Order) int64 { return f.reload(o).Lines[0].Reserved() }
-	_, err := f.catalogue.Import(f.ctx, supplier, parts.Replace, []byte("number,name,price\nA,Bolt,1\n"))
+	_, err := f.catalogue.Import(f.ctx, supplier, parts.Options{Mode: parts.Replace}, []byte("number,name,price\nA,Bolt,1\n"))
 	f.must(err)
 	f.receive("Local", "oil1", 3) // although it has been withdrawn
 	f.equal("2 1 0", reserved(first), reserved(second), reserved(third))
@@ -164,7 +164,7 @@ func TestCartTemplatesAndPriceChanges(t *testing.T) {
 		f.must(carts.Add(f.ctx, buyer, "a", Addition{Item: Item{Number: "pad0", Quantity: 2}, VINs: []string{clio, otherClio}}))
 	}
 	f.must(carts.SaveTemplate(f.ctx, buyer, "Brakes"))
-	f.publish("number,name,price\nPAD-1,Brake pads,60.00\n")
+	f.publish("number,price,group\nPAD-1,60.00,\n")
 	_, err := carts.Checkout(f.ctx, buyer, 1, pickup)
 	f.refused(err, i18n.M("parts.error.price", "number", "PAD-1", "price", "60.00 EUR"))
 	f.must(carts.AcceptPrices(f.ctx, buyer, 1, []int64{60_00, 60_00}))
@@ -272,7 +272,7 @@ func TestTheOfficialUBLOrder(t *testing.T) {
 	d, err := ParseUBL(data)
 	f.must(err)
 	f.refused(f.try(buyer, d), i18n.Raw("currency"))
-	d.Currency = "EUR"
+	d.Currency, d.expires, d.Items[0].Whole = "EUR", "", false
 	o := f.order(buyer, d)
 	f.equal("6225.00 EUR oversized", o.Total(), o.Method)
 	f.must(f.apply(supplier, o, Ship, 100, 0))

@@ -25,6 +25,8 @@ type Item struct {
 	Price    *int64 `json:"price,omitempty" doc:"the order is refused if the unit price differs"`
 	Unit     string `json:"unit,omitempty" doc:"the order is refused if the UN/ECE unit differs"`
 	ID       string `json:"id,omitempty" doc:"the buyer's line ID"`
+	Schedule
+	NoBackOrder bool `json:"no_back_order,omitempty" doc:"the order is refused unless the quantity is in stock"`
 }
 
 // Terms are the buyer's choices for a whole order.
@@ -34,6 +36,7 @@ type Terms struct {
 	Warehouse string `json:"warehouse,omitempty" doc:"preferred warehouse; defaults to the fastest"`
 	Reference string `json:"reference,omitempty" doc:"the buyer's order number"`
 	Warranty  bool   `json:"warranty,omitempty" doc:"free of charge under one vehicle's open claim"`
+	Note      string `json:"note,omitempty" doc:"shown to the seller's staff"`
 }
 
 // Draft is an order as the buyer submits it.
@@ -45,6 +48,11 @@ type Draft struct {
 	Test     bool   `json:"test,omitempty" doc:"run every check and store nothing"`
 
 	chooseMethod bool // if true, oversized delivery replaces courier delivery when a part requires it
+
+	// Terms that only a UBL order states.
+	expires  string   // last day on which the order may be placed
+	expected *int64   // see Order.Expected
+	declined []string // see Order.Declined
 }
 
 // ItemField returns the name under which form.Errors reports an invalid field of an item.
@@ -102,7 +110,8 @@ type vehicleFacts struct {
 // examine validates a draft, normalises its VINs and looks up the vehicles on the log.
 func (s *Service) examine(ctx context.Context, by authz.Principal, d *Draft) (known vehicleFacts, err error) {
 	d.Items, err = normalise(d.Items)
-	err = cmp.Or(err, checkChoice("method", d.Method, Methods), checkText("reference", d.Reference, maxLine))
+	err = cmp.Or(err, checkChoice("method", d.Method, Methods), checkText("reference", d.Reference, maxLine),
+		checkText("note", d.Note, maxNote))
 	if d.Method == Pickup {
 		d.Address = ""
 	} else {
@@ -139,6 +148,7 @@ func normalise(items []Item) ([]Item, error) {
 			requireText(ItemField(i, "number"), item.Number, maxLine),
 			checkRange(ItemField(i, "quantity"), item.Quantity, 1, MaxQuantity),
 			checkText(ItemField(i, "id"), item.ID, maxLine),
+			item.Schedule.check(i),
 		)
 		if err != nil {
 			return nil, err
@@ -182,6 +192,9 @@ func (op operation) place(d Draft, known vehicleFacts) (int64, error) {
 	if d.Currency != "" && d.Currency != catalogue.Currency {
 		return 0, form.Errors{"currency": i18n.M("parts.error.choice", "choices", catalogue.Currency)}
 	}
+	if d.expires != "" && d.expires < op.day(0) {
+		return 0, form.Errors{"ValidityPeriod/EndDate": i18n.M("parts.error.expired", "date", i18n.Day(d.expires))}
+	}
 	if d.Warehouse != "" {
 		if _, err := op.findWarehouse(d.Warehouse); err != nil {
 			return 0, err
@@ -189,7 +202,7 @@ func (op operation) place(d Draft, known vehicleFacts) (int64, error) {
 	}
 	o := &Order{
 		Client: op.by.Client, Account: op.by.Account, Terms: d.Terms, Day: op.day(0), Claim: known.claim,
-		Catalogue: catalogue.Digest, Currency: catalogue.Currency,
+		Catalogue: catalogue.Digest, Currency: catalogue.Currency, Expected: d.expected, Declined: d.declined,
 	}
 	err = op.tx.Get(`INSERT INTO part_orders (customer, state, warranty, detail) VALUES (?, '', ?, '{}')
 		RETURNING id, `+clientName, o.Client, o.Warranty).Scan(&o.ID, &o.ClientName)
@@ -222,6 +235,10 @@ func (op operation) addLine(o *Order, item Item, offer parts.Offer, model parts.
 	switch {
 	case offer.Successor != "" && offer.Available() < item.Quantity:
 		return invalid("number", i18n.M("parts.error.superseded", "number", offer.Number, "successor", offer.Successor))
+	case item.NoBackOrder && offer.Available() < item.Quantity:
+		return invalid("quantity", i18n.M("parts.error.no_back_order", "number", offer.Number, "quantity", offer.Available()))
+	case item.Earliest != "" && item.Earliest > op.day(maxWaitDays):
+		return invalid("earliest", i18n.M("parts.error.period"))
 	case item.Unit != "" && item.Unit != offer.Unit:
 		return invalid("unit", i18n.M("parts.error.choice", "choices", offer.Unit))
 	case item.Price != nil && *item.Price != offer.Net.Hundredths && !o.Warranty:
@@ -234,7 +251,7 @@ func (op operation) addLine(o *Order, item Item, offer parts.Offer, model parts.
 	line := Line{
 		ID: cmp.Or(item.ID, strconv.Itoa(len(o.Lines)+1)), Part: offer.ID, Number: offer.Number, Name: offer.Name,
 		Unit: offer.Unit, VIN: item.VIN, FitUnchecked: item.VIN != "" && model.Name == "" && len(offer.Fits) > 0,
-		Quantity: item.Quantity, LeadDays: offer.LeadDays, Wear: offer.Wear,
+		Quantity: item.Quantity, LeadDays: offer.LeadDays, Wear: offer.Wear, Schedule: item.Schedule,
 	}
 	if !o.Warranty {
 		line.Price = offer.Net.Hundredths
@@ -288,8 +305,11 @@ func (op operation) reserveCredit(o *Order, net scalar.Amount) error {
 func (op operation) promise(o *Order, tariff Tariff) {
 	days := make([]int64, len(o.Lines))
 	for i, l := range o.Lines {
+		if days[i] = op.waitDays(l.Schedule, tariff); days[i] > 0 {
+			o.Lines[i].Dispatch = op.day(days[i])
+		}
 		if l.BackOrdered() > 0 {
-			days[i] = l.LeadDays
+			days[i] = max(days[i], l.LeadDays)
 		}
 		for _, r := range l.Reservations {
 			days[i] = max(days[i], r.Days)

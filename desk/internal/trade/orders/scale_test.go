@@ -80,7 +80,7 @@ func benchmarkImport(b *testing.B, f fixture, file []byte) {
 	start, _ := usage()
 	done := make(chan error, 1)
 	go func() {
-		_, err := f.catalogue.Import(f.ctx, supplier, parts.Update, file)
+		_, err := f.catalogue.Import(f.ctx, supplier, parts.Options{Mode: parts.Update}, file)
 		done <- err
 	}()
 	var waits []time.Duration

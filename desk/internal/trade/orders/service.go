@@ -30,6 +30,7 @@ const (
 
 	maxLine = 120 // characters in a reference, name or key
 	maxText = 2000
+	maxNote = 20_000
 )
 
 // Service places and fulfils orders. All fields are required.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
@@ -61,7 +62,7 @@ func ParseStock(data []byte) (items []BookedItem, err error) {
 	err = form.ReadTable(StockLayout, data, func(row table.Record) error {
 		quantity, ok := scalar.ParseDecimal(row.Get("quantity"), 0)
 		if !ok {
-			return form.CellError(row.Line, "quantity", i18n.M("parts.error.range", "min", 0, "max", maxBooked))
+			quantity = -1 // the booking reports it, together with the file's other problems
 		}
 		items = append(items, BookedItem{row.Get("warehouse"), row.Get("number"), quantity, row.Line})
 		return nil
@@ -72,45 +73,68 @@ func ParseStock(data []byte) (items []BookedItem, err error) {
 // Book records a stock booking atomically and fills back orders. The key is an idempotency key.
 func (s *Service) Book(ctx context.Context, by authz.Principal, key string, b Booking) error {
 	return s.update(ctx, by, parts.SupplyParts, func(op operation) error {
-		_, err := once(op, key, b, func() (int64, error) { return 0, op.book(b) })
+		_, err := once(op, key, b, func() (int64, error) { return 0, op.book(b, func(StockChange) {}) })
 		return err
 	})
 }
 
-func (op operation) book(b Booking) error {
+// StockChange is the effect of one item of a booking on the quantity in its warehouse.
+type StockChange struct {
+	Warehouse string `json:"warehouse"`
+	Number    string `json:"number"`
+	Before    int64  `json:"before"`
+	After     int64  `json:"after"`
+}
+
+// TestBooking returns the effects that a booking would have, and stores nothing.
+func (s *Service) TestBooking(ctx context.Context, by authz.Principal, b Booking) (changes []StockChange, err error) {
+	err = s.update(ctx, by, parts.SupplyParts, func(op operation) error {
+		return cmp.Or(op.book(b, func(c StockChange) { changes = append(changes, c) }), errTestPassed)
+	})
+	if !errors.Is(err, errTestPassed) {
+		return nil, err
+	}
+	return changes, nil
+}
+
+func (op operation) book(b Booking, report func(StockChange)) error {
 	if len(b.Items) == 0 || len(b.Items) > StockLayout.MaxRows {
 		return form.Errors{"items": i18n.M("form.table.rows", "limit", StockLayout.MaxRows)}
 	}
 	if err := checkChoice("kind", b.Kind, []parts.MovementKind{parts.Received, parts.Counted}); err != nil {
 		return err
 	}
+	var problems form.Problems
 	counted := map[[2]string]bool{}
 	for i, item := range b.Items {
 		place := [2]string{strings.ToLower(item.Warehouse), parts.Key(item.Number)}
-		if counted[place] {
-			return item.locate(i, form.Errors{"number": i18n.M("parts.error.counted_twice")})
+		var err error = form.Errors{"number": i18n.M("parts.error.counted_twice")}
+		if !counted[place] {
+			counted[place], err = b.Kind == parts.Counted, op.bookItem(b.Kind, item, report)
 		}
-		counted[place] = b.Kind == parts.Counted
-		if err := op.bookItem(b.Kind, item); err != nil {
-			return item.locate(i, err)
+		if err := problems.Collect(item.locate(i, err)); err != nil {
+			return err
 		}
+	}
+	if err := problems.Err(); err != nil {
+		return err
 	}
 	return audit.Record(op.tx, audit.Event{Account: op.by.Account, Action: "parts.booked", Subject: "warehouses"})
 }
 
 // locate adds the item's row number or index to a validation error.
 func (item BookedItem) locate(index int, err error) error {
+	if item.row != 0 {
+		return form.InRow(item.row, err)
+	}
 	errs, _ := errors.AsType[form.Errors](err)
 	for field, problem := range errs {
-		if item.row != 0 {
-			return form.CellError(item.row, field, problem)
-		}
 		err = form.Errors{ItemField(index, field): problem}
 	}
 	return err
 }
 
-func (op operation) bookItem(kind parts.MovementKind, item BookedItem) error {
+func (op operation) bookItem(kind parts.MovementKind, item BookedItem, report func(StockChange)) error {
 	warehouse, err := op.findWarehouse(item.Warehouse)
 	if err := cmp.Or(err, checkRange("quantity", item.Quantity, 0, maxBooked)); err != nil {
 		return err
@@ -124,15 +148,17 @@ func (op operation) bookItem(kind parts.MovementKind, item BookedItem) error {
 		return err
 	}
 	movement := parts.Movement{Part: part, Warehouse: warehouse, Kind: kind, OnHand: item.Quantity}
-	for _, level := range levels {
-		if kind != parts.Counted || level.ID != warehouse.ID {
-			continue
-		}
+	var level parts.Level
+	if i := slices.IndexFunc(levels, func(l parts.Level) bool { return l.ID == warehouse.ID }); i >= 0 {
+		level = levels[i]
+	}
+	if kind == parts.Counted {
 		if item.Quantity < level.Reserved {
 			return form.Errors{"quantity": i18n.M("parts.error.reserved", "quantity", level.Reserved)}
 		}
 		movement.OnHand -= level.OnHand
 	}
+	report(StockChange{warehouse.Name, item.Number, level.OnHand, level.OnHand + movement.OnHand})
 	if err := parts.Move(op.tx, movement); err != nil {
 		return err
 	}

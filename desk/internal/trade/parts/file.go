@@ -3,6 +3,7 @@ package parts
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -29,8 +30,8 @@ const (
 
 // CatalogueLayout is the layout of a catalogue file.
 var CatalogueLayout = table.Layout{
-	Required: []string{"number", "name", "price"},
-	Optional: []string{"fits", "superseded_by", "group", "unit", "oversized", "lead_days", "wear"},
+	Required: []string{"number"},
+	Optional: []string{"name", "price", "fits", "superseded_by", "group", "unit", "oversized", "lead_days", "wear"},
 	MaxRows:  maxParts,
 }
 
@@ -42,32 +43,150 @@ type entry struct {
 	line   int    // 0 if the part is not in the file
 }
 
-// parseCatalogue returns the parts in a file, sorted by key.
-func parseCatalogue(data []byte, currency string) (entries []entry, err error) {
+// catalogueFile is the content of a file. The entries include invalid rows, so that later checks can report their
+// problems too.
+type catalogueFile struct {
+	entries  []entry  // sorted by key
+	absent   []string // the columns that the file lacks
+	problems form.Problems
+}
+
+// parseCatalogue reads a file. If merge is true, it combines the rows that list one part for several models.
+func parseCatalogue(data []byte, currency string, merge bool) (file catalogueFile, err error) {
 	size := 0
 	err = form.ReadTable(CatalogueLayout, data, func(row table.Record) error {
-		part, err := parsePart(row, currency)
-		if err != nil {
-			return err
+		if size == 0 {
+			file.absent = slices.DeleteFunc(CatalogueLayout.Columns(), row.Has)
 		}
+		part, errs := parsePart(row, currency)
 		detail, err := json.Marshal(part)
 		if size += len(detail); size > maxDetailBytes {
 			return form.Errors{"file": i18n.M("error.too_large")}
 		}
-		entries = append(entries, entry{key: strings.Clone(Key(part.Number)), detail: string(detail), line: row.Line})
-		return err
+		if errs["number"].IsZero() {
+			file.entries = append(file.entries, entry{key: strings.Clone(Key(part.Number)), detail: string(detail), line: row.Line})
+		}
+		return cmp.Or(err, form.InRow(row.Line, errs))
 	})
-	if err != nil {
-		return nil, err
+	if err := file.problems.Collect(err); err != nil {
+		return catalogueFile{}, err
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(strings.Compare(a.key, b.key), a.line-b.line) })
-	for i := 1; i < len(entries); i++ {
-		if entries[i].key == entries[i-1].key {
-			problem := i18n.M("parts.error.duplicate", "row", strconv.Itoa(entries[i-1].line))
-			return nil, form.CellError(entries[i].line, "number", problem)
+	slices.SortFunc(file.entries, func(a, b entry) int { return cmp.Or(strings.Compare(a.key, b.key), a.line-b.line) })
+	unique := file.entries[:0]
+	for _, e := range file.entries {
+		if len(unique) == 0 || unique[len(unique)-1].key != e.key {
+			unique = append(unique, e)
+		} else if err := file.problems.Collect(unique[len(unique)-1].absorb(e, merge)); err != nil {
+			return catalogueFile{}, err
 		}
 	}
-	return entries, nil
+	file.entries = unique
+	return file, nil
+}
+
+// absorb adds the models of a later row with the same number. The first row supplies the name.
+func (e *entry) absorb(repeated entry, merge bool) error {
+	const maxFits = 1000
+	row := strconv.Itoa(e.line)
+	if !merge {
+		return form.CellError(repeated.line, "number", i18n.M("parts.error.duplicate", "row", row))
+	}
+	first, err := e.part()
+	other, otherErr := repeated.part()
+	if err := cmp.Or(err, otherErr); err != nil {
+		return err
+	}
+	errs := form.Errors{}
+	for _, column := range CatalogueLayout.Optional {
+		if column != "name" && column != "fits" && first.cell(column) != other.cell(column) {
+			errs[column] = i18n.M("parts.error.differs", "row", row)
+		}
+	}
+	if len(first.Fits)+len(other.Fits) > maxFits {
+		errs["fits"] = i18n.M("error.too_large")
+	} else if (first.Fits == nil) != (other.Fits == nil) { // only one of the rows describes a universal part
+		errs["fits"] = i18n.M("parts.error.differs", "row", row)
+	}
+	if len(errs) > 0 {
+		return form.InRow(repeated.line, errs)
+	}
+	for _, f := range other.Fits {
+		if !slices.Contains(first.Fits, f) {
+			first.Fits = append(first.Fits, f)
+		}
+	}
+	return e.setPart(first)
+}
+
+// part returns the zero Part if the entry is not listed.
+func (e entry) part() (p Part, err error) {
+	if e.detail == "" {
+		return p, nil
+	}
+	if err := json.Unmarshal([]byte(e.detail), &p); err != nil {
+		return p, fmt.Errorf("decode part %s: %w", e.key, err)
+	}
+	return p, nil
+}
+
+func (e *entry) setPart(p Part) error {
+	detail, err := json.Marshal(p)
+	e.detail = string(detail)
+	return err
+}
+
+// inherit copies the value of one column from an earlier revision.
+func (p *Part) inherit(column string, from Part) {
+	switch column {
+	case "name":
+		p.Name = from.Name
+	case "price":
+		p.Price = from.Price
+	case "fits":
+		p.Fits = from.Fits
+	case "superseded_by":
+		p.Successor = from.Successor
+	case "group":
+		p.Group = from.Group
+	case "unit":
+		p.Unit = from.Unit
+	case "oversized":
+		p.Oversized = from.Oversized
+	case "lead_days":
+		p.LeadDays = from.LeadDays
+	case "wear":
+		p.Wear = from.Wear
+	}
+}
+
+// cell returns the value of one column, as a file would state it.
+func (p Part) cell(column string) string {
+	switch column {
+	case "name":
+		return p.Name
+	case "price":
+		return fmt.Sprintf("%d.%02d", p.Price/100, p.Price%100)
+	case "fits":
+		var models []string
+		for _, f := range p.Fits {
+			years := strings.TrimSuffix(strings.Replace(fmt.Sprintf(":%d-%d", f.From, f.To), ":0-", ":-", 1), ":-0")
+			models = append(models, f.Model+strings.Replace(years, "-0", "-", 1))
+		}
+		return strings.Join(models, " | ")
+	case "superseded_by":
+		return p.Successor
+	case "group":
+		return p.Group
+	case "unit":
+		return cmp.Or(p.Unit, Piece)
+	case "oversized":
+		return map[bool]string{true: "yes", false: "no"}[p.Oversized]
+	case "lead_days":
+		return strconv.FormatInt(p.LeadDays, 10)
+	case "wear":
+		return string(p.Wear)
+	}
+	return p.Number
 }
 
 var (
@@ -77,7 +196,7 @@ var (
 	wearingParts = []string{string(FrontPads), string(RearPads), string(Battery), string(TractionBattery)}
 )
 
-func parsePart(row table.Record, currency string) (Part, error) {
+func parsePart(row table.Record, currency string) (Part, form.Errors) {
 	price, priceOK := scalar.ParseAmount(row.Get("price"), currency)
 	fits, fitsOK := parseFitments(row.Get("fits"))
 	oversized, oversizedOK := scalar.ParseBool(cmp.Or(row.Get("oversized"), "no"))
@@ -87,34 +206,28 @@ func parsePart(row table.Record, currency string) (Part, error) {
 		Unit: strings.ToUpper(row.Get("unit")), Group: strings.ToUpper(row.Get("group")),
 		Successor: row.Get("superseded_by"), Oversized: oversized, LeadDays: lead, Wear: Wear(row.Get("wear")),
 	}
-	invalid := func(column string, problem i18n.Message) error { return form.CellError(row.Line, column, problem) }
-	switch {
-	case Key(p.Number) == "" || !form.IsText(p.Number, maxCode):
-		return p, invalid("number", i18n.M("parts.error.text", "limit", maxCode))
-	case scalar.IsRoundedOff(p.Number):
-		return p, invalid("number", i18n.M("parts.error.rounded"))
-	case p.Name == "" || !form.IsText(p.Name, maxName):
-		return p, invalid("name", i18n.M("parts.error.text", "limit", maxName))
-	case !priceOK || p.Price < 0 || p.Price > MaxPrice || threePlaces.MatchString(row.Get("price")):
-		return p, invalid("price", i18n.M("form.invalid_amount"))
-	case price.Currency != currency:
-		return p, invalid("price", i18n.M("parts.error.choice", "choices", currency))
-	case !fitsOK:
-		return p, invalid("fits", i18n.M("parts.error.example", "example", "Renault Clio:2019-2024 | Peugeot 2008"))
-	case !form.IsText(p.Successor, maxCode):
-		return p, invalid("superseded_by", i18n.M("parts.error.text", "limit", maxCode))
-	case !form.IsText(p.Group, maxCode):
-		return p, invalid("group", i18n.M("parts.error.text", "limit", maxCode))
-	case !unitCode.MatchString(p.Unit):
-		return p, invalid("unit", i18n.M("parts.error.example", "example", "LTR"))
-	case !oversizedOK:
-		return p, invalid("oversized", i18n.M("parts.error.choice", "choices", "yes, no"))
-	case !leadOK || lead < 0 || lead > MaxDays:
-		return p, invalid("lead_days", i18n.M("parts.error.range", "min", 0, "max", MaxDays))
-	case p.Wear != "" && !slices.Contains(wearingParts, string(p.Wear)):
-		return p, invalid("wear", i18n.M("parts.error.choice", "choices", wearingParts))
+	errs := form.Errors{}
+	check := func(column string, valid bool, problem i18n.Message) {
+		if !valid && row.Has(column) && errs[column].IsZero() {
+			errs[column] = problem
+		}
 	}
-	return p, nil
+	code := i18n.M("parts.error.text", "limit", maxCode)
+	check("number", Key(p.Number) != "" && form.IsText(p.Number, maxCode), code)
+	check("number", !scalar.IsRoundedOff(p.Number), i18n.M("parts.error.rounded"))
+	check("name", p.Name != "" && form.IsText(p.Name, maxName), i18n.M("parts.error.text", "limit", maxName))
+	check("price", priceOK && p.Price >= 0 && p.Price <= MaxPrice && !threePlaces.MatchString(row.Get("price")),
+		i18n.M("form.invalid_amount"))
+	check("price", price.Currency == currency, i18n.M("parts.error.choice", "choices", currency))
+	check("fits", fitsOK, i18n.M("parts.error.example", "example", "Renault Clio:2019-2024 | Peugeot 2008"))
+	check("superseded_by", form.IsText(p.Successor, maxCode), code)
+	check("group", form.IsText(p.Group, maxCode), code)
+	check("unit", unitCode.MatchString(p.Unit), i18n.M("parts.error.example", "example", "LTR"))
+	check("oversized", oversizedOK, i18n.M("parts.error.choice", "choices", "yes, no"))
+	check("lead_days", leadOK && lead >= 0 && lead <= MaxDays, i18n.M("parts.error.range", "min", 0, "max", MaxDays))
+	check("wear", p.Wear == "" || slices.Contains(wearingParts, string(p.Wear)),
+		i18n.M("parts.error.choice", "choices", wearingParts))
+	return p, errs
 }
 
 // parseFitments parses a list of the form "MODEL:FROM-TO | ...". The colon is required, because a model name such as

@@ -115,6 +115,16 @@ type Version struct {
 	Listed    int64     `json:"listed"`
 	Changed   int64     `json:"changed" doc:"new or changed parts"`
 	Withdrawn int64     `json:"withdrawn"`
+
+	Changes []Change `json:"changes,omitempty" doc:"in a test: the changes to the first 200 parts that differ"`
+}
+
+// Change is one effect of an import on a part. For a new or withdrawn part, the column is "number".
+type Change struct {
+	Number string `json:"number"`
+	Column string `json:"column" doc:"number, if the part is added or withdrawn"`
+	Before string `json:"before"`
+	After  string `json:"after"`
 }
 
 const versionColumns = "version, at, digest, currency, listed, changed, withdrawn"

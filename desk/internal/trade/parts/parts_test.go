@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -35,7 +36,7 @@ func newService(t *testing.T) *Service {
 
 func mustImport(t *testing.T, s *Service, mode Mode, file string) Version {
 	t.Helper()
-	version, err := s.Import(t.Context(), administrator, mode, []byte(file))
+	version, err := s.Import(t.Context(), administrator, Options{Mode: mode}, []byte(file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,21 +103,21 @@ func TestBadFilesChangeNothing(t *testing.T) {
 		start + "A,B,1,,Z\n":           inRow3("superseded_by"),
 		start + "41060A,B,1,,41060\n":  inRow3("superseded_by"),
 	} {
-		_, err := s.Import(t.Context(), administrator, Update, []byte(file))
+		_, err := s.Import(t.Context(), administrator, Options{Mode: Update}, []byte(file))
 		if fault.Code(err) != "field" || !form.Reports(err, want) {
 			t.Errorf("%q: got %v, want %q", file, err, want)
 		}
 	}
 	for file, reason := range map[string]string{
-		"": "no header", "number,name\nA,B\n": `"price" is missing`, "number,name,prize\nA,B,1\n": `"prize" is unknown`,
+		"": "no header", "name,price\nA,1\n": `"number" is missing`, "number,name,prize\nA,B,1\n": `"prize" is unknown`,
 	} {
-		_, err := s.Import(t.Context(), administrator, Update, []byte(file))
+		_, err := s.Import(t.Context(), administrator, Options{Mode: Update}, []byte(file))
 		if !form.Reports(err, i18n.M("form.table.unreadable")) || !strings.Contains(err.Error(), reason) {
 			t.Errorf("%q: got %v, want %q", file, err, reason)
 		}
 	}
 	// The next version must not adopt the rows that a failed import staged.
-	if _, err := s.Import(t.Context(), administrator, Replace, []byte(start+"A,B,1,,A\n")); err == nil {
+	if _, err := s.Import(t.Context(), administrator, Options{Mode: Replace}, []byte(start+"A,B,1,,A\n")); err == nil {
 		t.Fatal("a part superseded itself")
 	}
 	version := mustImport(t, s, Update, "number,name,price\nN,New,1\n")
@@ -180,11 +181,14 @@ func TestMergeAcrossBatches(t *testing.T) {
 func FuzzParseCatalogue(f *testing.F) {
 	f.Add([]byte(sample))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		entries, err := parseCatalogue(data, "EUR")
+		file, err := parseCatalogue(data, "EUR", len(data)%2 == 0)
 		if err != nil && fault.Code(err) != "field" {
 			t.Fatal(err)
 		}
-		for _, e := range entries {
+		if file.problems.Count > 0 {
+			return
+		}
+		for _, e := range file.entries {
 			var p Part
 			if json.Unmarshal([]byte(e.detail), &p) != nil || Key(p.Number) != e.key || p.Price < 0 {
 				t.Fatalf("accepted %+v", e)
@@ -217,5 +221,72 @@ func TestSortedSearchListsEveryMatchOnce(t *testing.T) {
 	all, err := s.Search(t.Context(), administrator, Query{Sort: byPrice})
 	if listed := len(numbers(t, s, Query{Sort: byPrice})); err != nil || all.Sortable || listed != MaxSorted+1 {
 		t.Errorf("one more match is sortable: %t, and lists %d parts (%v)", all.Sortable, listed, err)
+	}
+}
+
+func TestAnAbsentColumnChangesNothing(t *testing.T) {
+	s := newService(t)
+	mustImport(t, s, Update, "number,name,price,fits,superseded_by,group,unit,oversized,lead_days,wear\n"+
+		"B,Bonnet,412,Clio:2019-,7711,body,LTR,yes,3,battery\n")
+	read := func() Part {
+		detail, err := s.Get(t.Context(), administrator, "B")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return detail.Part
+	}
+	want := read()
+	mustImport(t, s, Replace, "number\n77.11\n") // withdraws the bonnet
+	for i, mode := range []Mode{Update, Update, Replace} {
+		mustImport(t, s, mode, fmt.Sprintf("number,price\nB,%d\n77.11,1\n", 420+i))
+		if want.Price = int64(420+i) * 100; !reflect.DeepEqual(read(), want) {
+			t.Errorf("got %+v, want %+v", read(), want)
+		}
+	}
+	mustImport(t, s, Update, "number,fits\nB,\n")
+	if want.Fits = nil; !reflect.DeepEqual(read(), want) {
+		t.Errorf("an empty cell gave %+v", read())
+	}
+}
+
+func TestEveryProblemIsListed(t *testing.T) {
+	s := newService(t)
+	for _, test := range []struct {
+		merge      bool
+		file, want string
+	}{
+		{false, "number,name,price,superseded_by\nA,,x,\nB\nC,C,1,Z\nc,C,1,\nD,D,1,A\n", "2name 2price 3 4superseded_by 5number "},
+		{false, "number,price\n7711,1\nNEW,1\n", "3name "},
+		{true, "number,name,price,fits\nA,A,1,Clio\nA,A,2,Zoe\nA,A,1,\n", "3price 4fits "},
+	} {
+		_, err := s.Import(t.Context(), administrator, Options{Mode: Update, Merge: test.merge}, []byte(test.file))
+		got := ""
+		if problems, ok := errors.AsType[*form.Problems](err); ok {
+			for _, p := range problems.List {
+				got += fmt.Sprintf("%d%s ", p.Line, p.Column)
+			}
+		}
+		if got != test.want {
+			t.Errorf("%q: got %q (%v), want %q", test.file, got, err, test.want)
+		}
+	}
+}
+
+func TestPreviewOfMergedRowsStoresNothing(t *testing.T) {
+	s := newService(t)
+	file := []byte("number,name,price,fits\n77.11,Écran wash,2,Clio:2019-\n77.11,Wash,2,Zoe\nN,New,1,\n")
+	options := Options{Mode: Replace, Merge: true, Test: true}
+	preview, err := s.Import(t.Context(), administrator, options, file)
+	want := []Change{
+		{"41 06-0", "number", "41 06-0", ""}, {"41 06-0A", "number", "41 06-0A", ""},
+		{"77.11", "price", "1204.50", "2.00"}, {"77.11", "fits", "", "Clio:2019- | Zoe"}, {"N", "number", "", "N"},
+	}
+	if err != nil || !slices.Equal(preview.Changes, want) || len(numbers(t, s, Query{})) != 3 {
+		t.Fatalf("got %+v, %v", preview, err)
+	}
+	options.Test = false
+	v, err := s.Import(t.Context(), administrator, options, file)
+	if err != nil || v.Listed != preview.Listed || v.Changed != preview.Changed || v.Withdrawn != preview.Withdrawn {
+		t.Errorf("the import gave %+v, %v", v, err)
 	}
 }

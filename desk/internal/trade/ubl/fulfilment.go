@@ -2,6 +2,7 @@ package ubl
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 )
 
@@ -30,6 +31,7 @@ type ResponseCode string
 const (
 	Received ResponseCode = "AB" // not decided yet
 	Accepted ResponseCode = "AP"
+	Changed  ResponseCode = "CA" // accepted with the changes that the note lists
 	Rejected ResponseCode = "RE"
 )
 
@@ -41,6 +43,10 @@ type OrderResponse struct {
 	Currency      string
 	Seller, Buyer Party
 	Lines         []Line
+	Note          string
+	Address       string // empty for collection
+	Fee           int64  // for delivery, without VAT
+	ChangedLines  []int  // indexes in Lines
 }
 
 // XML returns the document.
@@ -50,14 +56,19 @@ func (r OrderResponse) XML() []byte {
 		basic("ID", r.ID),
 		basic("IssueDate", r.Date),
 		basic("OrderResponseCode", string(r.Code)),
+		basic("Note", r.Note),
 		basic("DocumentCurrencyCode", r.Currency),
 		reference("OrderReference", cmp.Or(r.OrderID, r.ID)),
 		r.Seller.element("SellerSupplierParty"),
 		r.Buyer.element("BuyerCustomerParty"),
+		aggregate("Delivery", aggregate("DeliveryAddress", aggregate("AddressLine", basic("Line", r.Address)))),
+		aggregate("AllowanceCharge", basic("ChargeIndicator", "true"), basic("AllowanceChargeReasonCode", "FC"),
+			amount("Amount", r.Fee, r.Currency)).onlyIf(r.Fee > 0),
 	}
 	for i, line := range r.Lines {
 		content = append(content, aggregate("OrderLine", aggregate("LineItem",
 			basic("ID", line.id(i)),
+			basic("LineStatusCode", "3").onlyIf(slices.Contains(r.ChangedLines, i)), // "changed" in UNCL 1229
 			quantity("Quantity", line.Quantity, line.Unit),
 			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, r.Currency),
 			aggregate("Delivery", aggregate("PromisedDeliveryPeriod", basic("EndDate", line.Promised))),

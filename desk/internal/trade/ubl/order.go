@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/net/html/charset"
 
@@ -30,23 +32,112 @@ type Order struct {
 	Currency string // empty if the order names none
 	Address  string // delivery address; may be empty
 	Lines    []OrderLine
+	Note     string   // the notes of the order and of its lines
+	Expires  string   // last day on which the order may be accepted; may be empty
+	Total    *int64   // the total without VAT that the buyer expects
+	Other    []string // names of the elements with terms that this type cannot express
 }
 
 // OrderLine is a line of an incoming order.
 type OrderLine struct {
 	Line
-	HasPrice bool // the buyer stated UnitPrice
+	HasPrice         bool   // the buyer stated UnitPrice
+	Earliest, Latest string // requested days of delivery; may be empty
+	NoBackOrder      bool
+	Whole            bool // the quantity must be delivered in one shipment
 }
 
 type orderXML struct {
 	XMLName  xml.Name `xml:"urn:oasis:names:specification:ubl:schema:xsd:Order-2 Order"`
 	ID       string
-	Currency string     `xml:"DocumentCurrencyCode"`
-	Location addressXML `xml:"Delivery>DeliveryLocation>Address"`
-	Address  addressXML `xml:"Delivery>DeliveryAddress"`
+	Currency string `xml:"DocumentCurrencyCode"`
+	Type     string `xml:"OrderTypeCode"`
+	Note     []string
+	Expires  string  `xml:"ValidityPeriod>EndDate"`
+	Total    *string `xml:"AnticipatedMonetaryTotal>TaxExclusiveAmount"`
+	Delivery []deliveryXML
 	Lines    []struct {
+		Note     []string
 		LineItem lineXML
 	} `xml:"OrderLine"`
+	Rest []anyXML `xml:",any"`
+}
+
+type anyXML struct{ XMLName xml.Name }
+
+// otherTerms lists the elements of an order or line that affect the deal, but that Order cannot express.
+var otherTerms = []string{
+	"AllowanceCharge", "DeliveryTerms", "PaymentTerms", "PaymentMeans", "TransactionConditions", "AccountingCustomerParty",
+	"FreightForwarderParty", "RequestedInvoiceCurrencyCode", "OrderedShipment", "SubLineItem", "WarrantyValidityPeriod",
+	"MaximumBackorderQuantity", "MinimumBackorderQuantity",
+}
+
+type deliveryXML struct {
+	Quantity string
+	Location *struct{ Address addressXML } `xml:"DeliveryLocation"`
+	Address  *addressXML                   `xml:"DeliveryAddress"`
+	Party    *struct {
+		Name          string `xml:"PartyName>Name"`
+		PostalAddress addressXML
+	} `xml:"DeliveryParty"`
+	Earliest string `xml:"RequestedDeliveryPeriod>StartDate"`
+	Latest   string `xml:"RequestedDeliveryPeriod>EndDate"`
+	Deadline string `xml:"LatestDeliveryDate"`
+}
+
+// delivery is the place and period that an order or line requests.
+type delivery struct{ address, earliest, latest string }
+
+// parseDelivery overrides the defaults with the terms of the Delivery elements at a path.
+func parseDelivery(elements []deliveryXML, path string, defaults delivery) (delivery, error) {
+	if len(elements) == 0 {
+		return defaults, nil
+	}
+	if len(elements) > 1 {
+		return delivery{}, fault.New("field", path, "delivery schedules are not supported; use one line for each delivery")
+	}
+	in, d := elements[0], delivery{}
+	if in.Location != nil {
+		d.address = in.Location.Address.oneLine()
+	}
+	if in.Address != nil {
+		d.address = cmp.Or(d.address, in.Address.oneLine())
+	}
+	if in.Party != nil && d.address == "" && in.Party.PostalAddress.oneLine() != "" {
+		d.address = join(", ", in.Party.Name, in.Party.PostalAddress.oneLine())
+	}
+	if d.address = cmp.Or(d.address, defaults.address); d.address == "" && (in.Location != nil || in.Address != nil || in.Party != nil) {
+		return delivery{}, fault.New("field", path, "the place of delivery has no postal address")
+	}
+	earliest, earliestOK := parseDate(in.Earliest)
+	latest, latestOK := parseDate(cmp.Or(in.Latest, in.Deadline))
+	if !earliestOK || !latestOK || latest != "" && latest < earliest {
+		return delivery{}, fault.New("field", path+"/RequestedDeliveryPeriod", "expected a start and an end as YYYY-MM-DD")
+	}
+	if d.earliest, d.latest = earliest, latest; earliest == "" && latest == "" {
+		d.earliest, d.latest = defaults.earliest, defaults.latest
+	}
+	return d, nil
+}
+
+// parseDate reads an optional date, and discards its time zone.
+func parseDate(text string) (day string, ok bool) {
+	if text = tidy(text); text == "" {
+		return "", true
+	}
+	date, err := time.Parse(time.DateOnly, text)
+	if err != nil {
+		date, err = time.Parse(time.DateOnly+"Z07:00", text)
+	}
+	return date.Format(time.DateOnly), err == nil
+}
+
+func (o *Order) noteOtherTerms(elements []anyXML) {
+	for _, e := range elements {
+		if name := e.XMLName.Local; slices.Contains(otherTerms, name) && !slices.Contains(o.Other, name) {
+			o.Other = append(o.Other, name)
+		}
+	}
 }
 
 type addressXML struct {
@@ -69,6 +160,12 @@ type lineXML struct {
 	Name              string      `xml:"Item>Name"`
 	SellersItem       string      `xml:"Item>SellersItemIdentification>ID"`
 	ManufacturersItem string      `xml:"Item>ManufacturersItemIdentification>ID"`
+	Amount            *measureXML `xml:"LineExtensionAmount"`
+	BackOrder         *bool       `xml:"BackOrderAllowedIndicator"`
+	Partial           *bool       `xml:"PartialDeliveryIndicator"`
+	Note              []string
+	Delivery          []deliveryXML
+	Rest              []anyXML `xml:",any"`
 }
 
 type measureXML struct {
@@ -91,21 +188,47 @@ func ParseOrder(data []byte) (*Order, error) {
 	if err != nil {
 		return nil, fault.New("request_form", "", "the document is not a UBL order: "+err.Error())
 	}
-	order := &Order{
-		ID: tidy(in.ID), Currency: tidy(in.Currency), Address: cmp.Or(in.Location.oneLine(), in.Address.oneLine()),
-	}
+	order := &Order{ID: tidy(in.ID), Currency: tidy(in.Currency)}
 	if order.ID == "" {
 		return nil, fault.New("field", "ID", "the order number is missing")
 	}
 	if len(in.Lines) == 0 || len(in.Lines) > maxOrderLines {
 		return nil, fault.New("field", "OrderLine", fmt.Sprintf("expected 1 to %d lines", maxOrderLines))
 	}
+	requested, err := parseDelivery(in.Delivery, "Delivery", delivery{})
+	if err := cmp.Or(err, order.readTerms(in)); err != nil {
+		return nil, err
+	}
+	notes := in.Note
 	for _, line := range in.Lines {
-		if err := order.addLine(line.LineItem); err != nil {
+		if err := order.addLine(line.LineItem, requested); err != nil {
 			return nil, err
 		}
+		if note := join(" ", append(line.Note, line.LineItem.Note...)...); note != "" {
+			notes = append(notes, order.Lines[len(order.Lines)-1].Item+": "+note)
+		}
 	}
+	order.Note = join("\n", notes...)
 	return order, nil
+}
+
+func (o *Order) readTerms(in orderXML) error {
+	var ok bool
+	if o.Expires, ok = parseDate(in.Expires); !ok {
+		return fault.New("field", "ValidityPeriod/EndDate", "expected a date as YYYY-MM-DD")
+	}
+	if in.Total != nil {
+		total, ok := parseHundredths(*in.Total)
+		if !ok {
+			return fault.New("field", "AnticipatedMonetaryTotal/TaxExclusiveAmount", "expected at most two decimal places")
+		}
+		o.Total = &total
+	}
+	if !slices.Contains([]string{"", "105", "220"}, tidy(in.Type)) { // codes of an ordinary order
+		o.Other = append(o.Other, "OrderTypeCode")
+	}
+	o.noteOtherTerms(in.Rest)
+	return nil
 }
 
 func newDecoder(data []byte) *xml.Decoder {
@@ -140,7 +263,7 @@ func checkStructure(data []byte) error {
 	return fmt.Errorf("it has more than %d elements", maxElements)
 }
 
-func (o *Order) addLine(in lineXML) error {
+func (o *Order) addLine(in lineXML, defaults delivery) error {
 	invalid := func(path, reason string) error {
 		return fault.New("field", fmt.Sprintf("OrderLine[%d]/LineItem/%s", len(o.Lines)+1, path), reason)
 	}
@@ -154,6 +277,24 @@ func (o *Order) addLine(in lineXML) error {
 	var ok bool
 	if line.Quantity, ok = parseQuantity(in.Quantity.Value); !ok {
 		return invalid("Quantity", "expected a whole number above zero")
+	}
+	requested, err := parseDelivery(in.Delivery, fmt.Sprintf("OrderLine[%d]/LineItem/Delivery", len(o.Lines)+1), defaults)
+	if err != nil {
+		return err
+	}
+	if len(o.Lines) > 0 && requested.address != o.Address {
+		return invalid("Delivery", "the lines have different delivery addresses; send one order for each address")
+	}
+	if len(in.Delivery) > 0 && in.Delivery[0].Quantity != "" {
+		if delivered, _ := parseQuantity(in.Delivery[0].Quantity); delivered != line.Quantity {
+			return invalid("Delivery/Quantity", "expected the quantity of the line")
+		}
+	}
+	o.Address, line.Earliest, line.Latest = requested.address, requested.earliest, requested.latest
+	line.NoBackOrder, line.Whole = in.BackOrder != nil && !*in.BackOrder, in.Partial != nil && !*in.Partial
+	o.noteOtherTerms(in.Rest)
+	if !line.HasPrice && in.Amount != nil { // the amount implies a price
+		line.HasPrice, in.Price, in.BaseQuantity = true, in.Amount, in.Quantity.Value
 	}
 	if line.HasPrice {
 		base, ok := parseQuantity(cmp.Or(in.BaseQuantity, "1"))

@@ -19,10 +19,16 @@ func TestOfficialOrderIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := &Order{ID: "34", Currency: "SEK", Address: "Rådhusgatan 5, 2nd floor, 11000 Stockholm, SE"}
-	want.Lines = []OrderLine{
-		{Line{ID: "1", Item: "SItemNo001", Name: "Falu Rödfärg", Quantity: 120, UnitPrice: 50_00, Unit: "LTR"}, true},
-		{Line{ID: "2", Item: "SItemNo011", Name: "Pensel 20 mm", Quantity: 15, UnitPrice: 15_00, Unit: "C62"}, true},
+	want := &Order{
+		ID: "34", Currency: "SEK", Address: "Rådhusgatan 5, 2nd floor, 11000 Stockholm, SE", Expires: "2010-01-31",
+		Note:  "Information text for the whole order\nSItemNo001: Freetext note on line 1\nSItemNo011: Freetext note on line 2",
+		Other: []string{"DeliveryTerms", "AllowanceCharge"},
+	}
+	for _, line := range []Line{
+		{ID: "1", Item: "SItemNo001", Name: "Falu Rödfärg", Quantity: 120, UnitPrice: 50_00, Unit: "LTR"},
+		{ID: "2", Item: "SItemNo011", Name: "Pensel 20 mm", Quantity: 15, UnitPrice: 15_00, Unit: "C62"},
+	} {
+		want.Lines = append(want.Lines, OrderLine{Line: line, HasPrice: true, Earliest: "2010-02-10", Latest: "2010-02-25", Whole: true})
 	}
 	if got, err := ParseOrder(data); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)

@@ -1,0 +1,43 @@
+package app_test
+
+import (
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/milepost-log/milepost/desk/internal/desktest"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+)
+
+func uploadFile(u *desktest.User, path, action, file string, fields ...string) *desktest.Page {
+	values := u.Get(path).Form("do=" + action)
+	for pair := range slices.Chunk(fields, 2) {
+		values.Set(pair[0], pair[1])
+	}
+	return u.PostFiles(path, values, map[string][]byte{"file": []byte(file)})
+}
+
+func TestUploadsArePreviewedAndListEveryError(t *testing.T) {
+	t.Parallel()
+	d := desktest.Start(t)
+	admin := d.Hire("Ada", authz.Administrator)
+	buyer := d.PortalUser(openShop(t, admin), authz.ClientCustomer)
+	const pads = "/parts/items/4106r"
+
+	confirm := uploadFile(admin, "/parts/pricing", "import", "number,price\n41 06 R,60\n", "more", "1").
+		Shows("50.00", "60.00").Form("previewed")
+	buyer.Get(pads).Shows("45.00 EUR")
+	d.Hire("Bo", authz.Administrator).Post("/parts/pricing", confirm).Shows(msg("parts.preview.expired"))
+	admin.Post("/parts/pricing", confirm).WantStatus(http.StatusOK)
+	buyer.Get(pads).Shows("54.00 EUR", "Renault Clio")
+
+	const delivery = "warehouse,number,quantity\nCentral,4106R,5\n"
+	uploadFile(admin, "/parts/stock", "book", delivery+"Attic,4106R,1\nCentral,NONE,1\nCentral,4106R,x\n").
+		Shows(msg("parts.error.warehouse"), msg("parts.error.unknown"), msg("parts.error.range"))
+	confirm = uploadFile(admin, "/parts/stock", "book", delivery, "more", "1").Form("previewed")
+	buyer.Get(pads).Shows(msg("parts.quantity_in_stock", "quantity", "2"))
+	for range 2 {
+		admin.Post("/parts/stock", confirm).WantStatus(http.StatusOK)
+	}
+	buyer.Get(pads).Shows(msg("parts.quantity_in_stock", "quantity", "7"))
+}
