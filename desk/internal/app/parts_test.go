@@ -182,6 +182,7 @@ func TestWornAndWarrantyParts(t *testing.T) {
 
 	// The dealer is a client of the manufacturer, where the vehicle is not assigned to it.
 	dealer := p.manufacturer.PortalUser(openShop(t, p.support), authz.ClientCustomer)
+	takeStep(p.support, "/parts/pricing", "member", "member", desktest.Lyon)
 	p.addWarranty(100)
 	p.fileClaim().WantStatus(http.StatusOK)
 	orderPads(dealer, p.vin, "warranty", "yes").WantStatus(http.StatusUnprocessableEntity)
@@ -189,6 +190,11 @@ func TestWornAndWarrantyParts(t *testing.T) {
 	free := orderPads(dealer, p.vin, "warranty", "yes").Shows(msg("parts.state.warranty_review"))
 	free.Labelled(msg("parts.total")).ShowsExactly("0.00 EUR")
 	order = free.Path
+	review := p.support.Get(order).Shows(msg("parts.beyond_claim", "number", "41 06 R"))
+	review.Labelled(msg("parts.list_value")).ShowsExactly("100.00 EUR") // the refused set was still in the cart
+	p.support.Get(claim).Row("P-1").Shows("100.00 EUR")
+	other := p.manufacturer.PortalUser(p.manufacturer.AddClient("Rival"), authz.ClientCustomer)
+	orderPads(other, p.vin, "warranty", "yes").Shows(msg("parts.error.no_member"))
 	takeStep(p.support, order, "approve").Shows(msg("parts.state.confirmed")).URL(regexp.QuoteMeta(claim))
 	dealer.Get("/parts/warranty").Shows("P-1")
 }

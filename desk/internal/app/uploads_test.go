@@ -41,3 +41,19 @@ func TestUploadsArePreviewedAndListEveryError(t *testing.T) {
 	}
 	buyer.Get(pads).Shows(msg("parts.quantity_in_stock", "quantity", "7"))
 }
+
+func TestPartsBelowTheirReorderLevelAreListed(t *testing.T) {
+	t.Parallel()
+	d := desktest.Start(t)
+	admin := d.Hire("Ada", authz.Administrator)
+	buyer := d.PortalUser(openShop(t, admin), authz.ClientCustomer)
+	const low = "/parts/stock?show=low"
+	takeStep(admin, "/parts/items/4106r", "reorder", "reorder_level", "2")
+	admin.Get(low).Lacks("41 06 R")
+	admin.Get("/").Lacks(msg("parts.stock.low"))
+	orderPads(buyer, "")
+	uploadFile(admin, "/parts/stock", "book", "warehouse,number,quantity,reorder_level\nCentral,1520R,0,4\n")
+	uploadFile(admin, "/parts/stock", "book", "warehouse,number,quantity\nCentral,1520R,1\nCentral,4107R,1\n")
+	admin.Get(low).Shows("41 06 R", "15 20 R").Lacks("41 07 R")
+	admin.Get("/").Shows(msg("parts.stock.low"))
+}

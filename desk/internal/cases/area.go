@@ -6,6 +6,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/cases/casework"
 	"github.com/milepost-log/milepost/desk/internal/cases/investigation"
 	"github.com/milepost-log/milepost/desk/internal/cases/oversight"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/workshop"
 )
 
@@ -15,6 +16,9 @@ type Area struct {
 	Cases          *casework.Service
 	Oversight      *oversight.Service
 	Investigations *investigation.Service
+
+	// ClaimOrders lists the catalogue orders under a warranty claim. A higher area may set it.
+	ClaimOrders func(r *ui.Request, claim string) (ui.Table, error)
 }
 
 // New builds the services.

@@ -99,7 +99,7 @@ type caseView struct {
 	*casework.Page
 	Identity vehicles.Summary
 
-	Lines, Totals, OtherClaims ui.Table // only for a warranty claim
+	Lines, Totals, Orders, OtherClaims ui.Table // only for a warranty claim
 }
 
 func (p casePages) render(r *ui.Request, result casework.Result) error {
@@ -128,6 +128,11 @@ func (p casePages) render(r *ui.Request, result casework.Result) error {
 	view := caseView{Page: result.Page, Identity: identity, OtherClaims: relatedTable(result.Page.Related)}
 	if detail := result.Page.Case; detail != nil && detail.Claim != nil {
 		view.Lines, view.Totals = linesTable(detail.Claim), totalsOf(detail.Order, detail.Claim.Figures)
+		if p.ClaimOrders != nil {
+			if view.Orders, err = p.ClaimOrders(r, detail.Status.Case); err != nil {
+				return err
+			}
+		}
 	}
 	if r.Method != http.MethodPost {
 		return r.Render(http.StatusOK, page, view)

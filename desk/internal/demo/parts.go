@@ -26,6 +26,7 @@ func sellParts(w *world) {
 	})
 	w.at(w.ago(w.friday(deskAge)+5, 9), func() {
 		company := w.addCompany(maker, "Atelier Exemple", "5 cours Exemple", vin(dealersCar), vin(dealersCar+1))
+		w.check(w.desks[maker].Orders.SetMember(w.ctx, administrator, company, garage))
 		dealer := w.join("parts_buyer", company)
 		w.trade(supply{w.users["manufacturer_administrator"], dealer, "5 cours Exemple, 69001 Lyon", small}, 28)
 		w.trade(supply{w.users["administrator"], w.users["fleet_client"], "8 quai Exemple, 69001 Lyon", forVans}, 112)

@@ -36,6 +36,7 @@ func New(below *cases.Area) *Area {
 		Notify: a.Notify.Post, WorkingDays: a.Log.WorkingDays, Fit: orders.FitInto(a.Visits),
 	}
 	a.CustomerPanels = append(a.CustomerPanels, a.customerInvoices)
+	a.ClaimOrders = a.claimOrders
 	a.Model.Observe(orders.ObserveWear)
 	return a
 }

@@ -170,6 +170,10 @@ func (p shopPages) part(r *ui.Request, v *view) error {
 
 func (p shopPages) postPart(r *ui.Request, in input) error {
 	number, quantity := r.PathValue("part"), in.number("quantity")
+	if in.text("do") == "reorder" {
+		in.Values.Set("kind", string(parts.Received)) // a delivery of nothing changes only the level
+		return p.book(r, in, orders.BookedItem{Warehouse: in.text("warehouse"), Number: number, Reorder: new(in.number("reorder_level"))})
+	}
 	if in.text("do") == "book" {
 		return p.book(r, in, orders.BookedItem{Warehouse: in.text("warehouse"), Number: number, Quantity: quantity})
 	}

@@ -15,6 +15,7 @@ import (
 var (
 	readCatalogue  = api.Scope{Name: "catalogue:read", Permission: parts.ViewParts}
 	writeCatalogue = api.Scope{Name: "catalogue:write", Permission: parts.PriceParts}
+	readStock      = api.Scope{Name: "stock:read", Permission: parts.SupplyParts}
 	writeStock     = api.Scope{Name: "stock:write", Permission: parts.SupplyParts}
 	readOrders     = api.Scope{Name: "orders:read", Permission: parts.ViewParts}
 	// The services check the permission for each action on an order, and the access to each invoice.
@@ -43,6 +44,8 @@ func (a partsAPI) endpoints() []api.Endpoint {
 			Scope: writeCatalogue, Query: []string{"test", "merge"}, Handler: a.importCatalogue(parts.Update)},
 		{ID: "bookStock", Pattern: "POST /stock", Summary: "Book a delivery or a stocktake",
 			Scope: writeStock, Query: []string{"test"}, Keyed: true, Handler: api.Handle(a.book)},
+		{ID: "listStock", Pattern: "GET /stock", Summary: "List the stock, or the parts below their reorder levels",
+			Scope: readStock, Query: []string{"low", "after"}, Handler: api.Handle(a.listStock)},
 		{ID: "listOrders", Pattern: "GET /orders", Summary: "List orders, newest first",
 			Scope: readOrders, Query: []string{"state", "after"}, Handler: api.Handle(a.listOrders)},
 		{ID: "placeOrder", Pattern: "POST /orders", Summary: "Place or test an order",
@@ -115,6 +118,12 @@ func (a partsAPI) book(r *ui.Request, booking orders.Booking) (result booked, er
 		return result, err
 	}
 	return result, a.Orders.Book(r.Context(), r.Principal, api.Key(r), booking)
+}
+
+func (a partsAPI) listStock(r *ui.Request, _ api.None) (page[parts.StockItem], error) {
+	low, err := boolean(r, "low")
+	found, listErr := a.Parts.Stock(r.Context(), r.Principal, low, r.FormValue("after"))
+	return newPage(found, func(item parts.StockItem) parts.StockItem { return item }), cmp.Or(err, listErr)
 }
 
 func (a partsAPI) listOrders(r *ui.Request, _ api.None) (page[order], error) {

@@ -103,7 +103,7 @@ func Parts(a *Area) platform.Feature {
 				Label: i18n.M("parts.menu"), URL: "/parts", Permission: parts.ViewParts, Kinds: sellers,
 			}},
 			Tabs: shopTabs(), Routes: append(p.sharedRoutes(), p.staffRoutes()...), Endpoints: endpoints,
-			Finders: p.finders(), Todos: []ui.TodoSource{a.PartsOrderTodos, p.requestTodos},
+			Finders: p.finders(), Todos: []ui.TodoSource{a.PartsOrderTodos, p.requestTodos, p.stockTodos},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{

@@ -139,6 +139,11 @@ func (p shopPages) order(r *ui.Request, v *view) error {
 	v.Status, v.Subtitle = stateBadge(o.State), buyerName(r, o.Client, o.ClientName)
 	actions := section{Forms: promoteNextStep(v, orderForms(r.Principal, o))}
 	summarise(v, o)
+	if o.Warranty {
+		if err := p.addReview(r, v, o); err != nil {
+			return err
+		}
+	}
 	if o.Claim != "" && r.Principal.Can(authz.ViewCases) {
 		actions.Links = append(actions.Links, link(label("claim"), "/cases/"+url.PathEscape(o.Lines[0].VIN)+"/"+o.Claim))
 	}

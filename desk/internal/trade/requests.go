@@ -90,6 +90,9 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 		v.tile("part", i18n.Raw(cmp.Or(part.Name, request.Part)))
 	}
 	v.tile("quantity", i18n.Value(request.Quantity))
+	if request.Hold != nil {
+		v.tile("movement.reserved", i18n.Value(request.Hold.Reserved()))
+	}
 	v.tile("due", ui.DateCell(request.Due).Text)
 	if p.overdue(request) {
 		v.notice("bad", label("overdue"))
@@ -117,7 +120,7 @@ func (p shopPages) request(r *ui.Request, v *view) error {
 		f := openForm("advance", form.Field{
 			Name: "state", Kind: form.Radio, Label: label("new_state"), Options: options("stage.", next...), Required: true,
 		})
-		if !r.Principal.Can(parts.SupplyParts) { // a buyer can only withdraw, which is rare
+		if next[0] == orders.Withdrawn { // the only choice, and a rare one
 			f.Title = f.Submit
 		}
 		if slices.Contains(next, orders.Available) {

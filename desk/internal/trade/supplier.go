@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/table"
+	"github.com/milepost-log/milepost/node/client"
 )
 
 func tableField(layout table.Layout) form.Field {
@@ -57,6 +58,7 @@ func (p shopPages) addMovements(r *ui.Request, v *view, part int64) error {
 	confirmBooking(r, v)
 	v.add(section{Title: label("movements"), Table: list, Forms: []*form.View{
 		foldedForm("book", bookingKind(), choice("warehouse", warehouseOptions(settings)), quantityField()),
+		foldedForm("reorder", choice("warehouse", warehouseOptions(settings)), withHelp(required("reorder_level", form.Text))),
 	}})
 	return nil
 }
@@ -76,30 +78,46 @@ func (p shopPages) warehouses(r *ui.Request, v *view) error {
 		foldedForm("warehouse", required("name", form.Text), required("days", form.Text)),
 		withPreview(foldedForm("book", bookingKind(), tableField(orders.StockLayout))),
 	}})
-	return p.addStock(r, v, settings.Warehouses)
+	return p.addStock(r, v)
 }
 
-// addStock lists the parts that are in stock, with a column for each warehouse.
-func (p shopPages) addStock(r *ui.Request, v *view, warehouses []parts.Warehouse) error {
-	found, err := p.Parts.Search(r.Context(), r.Principal, parts.Query{Available: true, After: r.FormValue("after")})
-	list := newTable("part")
-	for _, w := range warehouses {
-		list.Columns = append(list.Columns, ui.Column{Label: i18n.Raw(w.Name)})
-	}
-	for _, offer := range found.Items {
-		available := map[string]int64{}
-		for _, level := range offer.Stock {
-			available[level.Name] = level.Available()
+// addStock lists the stock of each part in each warehouse.
+func (p shopPages) addStock(r *ui.Request, v *view) error {
+	onlyLow := r.FormValue("show") == "low"
+	found, err := p.Parts.Stock(r.Context(), r.Principal, onlyLow, r.FormValue("after"))
+	list := newTable("part", "warehouse", "stock", "movement.reserved", "reorder_level", "shortfall")
+	for _, item := range found.Items {
+		level, shortfall := ui.Cell{}, ui.Cell{}
+		if item.Reorder > 0 {
+			level = ui.NumberCell(item.Reorder)
 		}
-		row := []ui.Cell{partCell(offer.Number, offer.Name)}
-		for _, w := range warehouses {
-			row = append(row, ui.NumberCell(available[w.Name]))
+		if item.Shortfall() > 0 {
+			shortfall = ui.Cell{Tone: "warn", Text: i18n.Value(item.Shortfall()), Numeric: true}
 		}
-		addRow(&list, row...)
+		addRow(&list, partCell(item.Number, item.Name), ui.TextCell(item.Warehouse), ui.NumberCell(item.OnHand),
+			ui.NumberCell(item.Reserved), level, shortfall)
 	}
 	list.Pager = r.Pager("after", found.Next)
-	v.add(section{Title: label("stock.available"), Table: list.Or(r.Printer.Text(label("stock.none")))})
+	title, empty, other := label("stock.all"), label("stock.none"), link(label("stock.low"), lowStockPath)
+	if onlyLow {
+		title, empty, other = label("stock.low"), label("stock.low.none"), link(label("stock.all"), r.URL.Path)
+	}
+	v.add(section{Title: title, Table: list.Or(r.Printer.Text(empty)), Links: []ui.Cell{other}})
 	return err
+}
+
+const lowStockPath = "/parts/stock?show=low"
+
+// stockTodos has one item for all parts that are below their reorder levels, because they are ordered together.
+func (p shopPages) stockTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(parts.SupplyParts) {
+		return ui.Todos{}, nil
+	}
+	low, err := p.Parts.Stock(r.Context(), r.Principal, true, "")
+	if len(low.Items) == 0 {
+		return ui.Todos{}, err
+	}
+	return ui.Todos{Items: []ui.Todo{{Text: label("stock.low"), URL: lowStockPath, Action: i18n.M("todo.review")}}}, err
 }
 
 func (p shopPages) postWarehouses(r *ui.Request, in input) error {
@@ -125,7 +143,11 @@ func (p shopPages) postWarehouses(r *ui.Request, in input) error {
 	}
 	list := section{Title: label("movement." + in.text("kind")), Table: newTable("part", "warehouse", "before", "after")}
 	for _, c := range changes {
-		addRow(&list.Table, ui.TextCell(c.Number), ui.TextCell(c.Warehouse), ui.NumberCell(c.Before), ui.NumberCell(c.After))
+		after := ui.NumberCell(c.After)
+		if c.Reorder != nil {
+			after.Detail = i18n.M("parts.share", "name", label("reorder_level"), "value", *c.Reorder)
+		}
+		addRow(&list.Table, ui.TextCell(c.Number), ui.TextCell(c.Warehouse), ui.NumberCell(c.Before), after)
 	}
 	return previewPage(r, p.previews.confirmation(r, file, label("do.book"), "kind"), list).render(r, http.StatusOK)
 }
@@ -157,7 +179,7 @@ func (p shopPages) addContracts(r *ui.Request, v *view) error {
 	if err != nil {
 		return err
 	}
-	s := section{Title: label("discounts"), Table: newTable("client", "discount")}
+	s := section{Title: label("discounts"), Table: newTable("client", "discount", "member")}
 	var companies []form.Option
 	for _, c := range contracts.Items {
 		var rates []i18n.Message
@@ -168,13 +190,20 @@ func (p shopPages) addContracts(r *ui.Request, v *view) error {
 			}
 			rates = append(rates, rate)
 		}
-		addRow(&s.Table, ui.TextCell(c.Name), ui.Cell{Text: i18n.Value(rates)})
+		addRow(&s.Table, ui.TextCell(c.Name), ui.Cell{Text: i18n.Value(rates)}, ui.TextCell(c.Member))
 		companies = append(companies, form.Option{Value: fmt.Sprint(c.Client), Label: i18n.Raw(c.Name)})
 	}
 	s.Table.Pager = r.Pager("clients", contracts.Next)
 	if companies != nil {
 		s.Forms = []*form.View{foldedForm("discount",
 			choice("client", companies), withHelp(optional("group", form.Text)), withHelp(required("discount", form.Money)))}
+		members := []form.Option{{Label: label("member.none")}}
+		for _, member := range p.Log.Members(r.Context()) {
+			if slices.Contains(member.Kinds, "DLR") {
+				members = append(members, form.Option{Value: member.Name, Label: i18n.Raw(member.LegalName)})
+			}
+		}
+		s.Forms = append(s.Forms, foldedForm("member", choice("client", companies), withHelp(choice("member", members))))
 	}
 	if companies != nil || s.Table.Pager.First != "" {
 		v.add(s)
@@ -186,6 +215,12 @@ func (p shopPages) postPricing(r *ui.Request, in input) error {
 	if in.text("do") == "discount" {
 		return proceed(r, r.URL.RequestURI(), p.Parts.SetDiscount(r.Context(), r.Principal,
 			in.number("client"), in.text("group"), in.hundredths("discount", "")))
+	}
+	if member := in.text("member"); in.text("do") == "member" {
+		if member != "" && !slices.ContainsFunc(p.Log.Members(r.Context()), func(m *client.MemberAnswer) bool { return m.Name == member }) {
+			return form.Errors{"member": i18n.M("form.required")}
+		}
+		return proceed(r, r.URL.RequestURI(), p.Orders.SetMember(r.Context(), r.Principal, in.number("client"), member))
 	}
 	file, err := p.previews.receive(r, in.Files)
 	if err != nil {

@@ -79,6 +79,11 @@ func (o *Order) Allows(by authz.Principal, action Action) error {
 
 // Change applies a change to an order. Repeating the call with the same idempotency key has no further effect.
 func (s *Service) Change(ctx context.Context, by authz.Principal, key string, id int64, c Change) (o *Order, err error) {
+	if c.Action == Approve {
+		if err := s.checkClaim(ctx, by, id); err != nil {
+			return nil, err
+		}
+	}
 	err = s.update(ctx, by, parts.ViewParts, func(op operation) (err error) {
 		if o, err = load(op.tx, by, id); err != nil {
 			return err
@@ -123,7 +128,8 @@ func (op operation) approve(o *Order) error {
 	if err != nil {
 		return err
 	}
-	if err := user.CheckApproval(o.Total(), true); err != nil {
+	value, known, err := op.approvalValue(o)
+	if err := cmp.Or(err, user.CheckApproval(value, known)); err != nil {
 		return err
 	}
 	tariff, err := tariffOf(op.tx, o.Method)

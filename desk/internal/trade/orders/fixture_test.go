@@ -29,7 +29,7 @@ OIL-1,Oil filter,9.99,,,,,4
 DOOR-1,Door,400.00,Peugeot 2008,,,yes,20
 `
 
-// The vehicles that stubVehicles knows. Only the first has a warranty claim.
+// The vehicles that stubVehicles knows. Only the first has a warranty claim, which the buyer has filed.
 const clio, otherClio = "VF1AAAA0000000001", "VF1AAAA0000000002"
 
 var (
@@ -47,8 +47,8 @@ func (stubVehicles) Model(context.Context, authz.Principal, string) parts.Model 
 	return parts.Model{Make: "Renault", Name: "Clio", Year: 2021}
 }
 
-func (stubVehicles) Claim(_ context.Context, _ authz.Principal, vin string) (string, error) {
-	return map[string]string{clio: "claim"}[vin], nil
+func (stubVehicles) Claims(_ context.Context, _ authz.Principal, vin, member string) ([]Claim, error) {
+	return map[string][]Claim{clio + "vans.example": {{ID: "claim", Open: true}}}[vin+member], nil
 }
 
 type fixture struct {
@@ -86,6 +86,7 @@ func (f fixture) populate() fixture {
 	f.must(errors.Join(
 		f.catalogue.SetDiscount(f.ctx, supplier, 1, "Brakes", 10_00),
 		f.catalogue.SetDiscount(f.ctx, supplier, 2, "", 25_00),
+		f.SetMember(f.ctx, supplier, 1, "vans.example"),
 		f.SaveWarehouse(f.ctx, supplier, parts.Warehouse{Name: "Local"}),
 		f.SaveWarehouse(f.ctx, supplier, parts.Warehouse{Name: "Central", Days: 2}),
 		f.SetTariff(f.ctx, supplier, Tariff{Method: Courier, Fee: 8_00, Days: 1}),

@@ -47,16 +47,17 @@ type Order struct {
 	State      State  `json:"-"`
 
 	Terms
-	Revision  int64      `json:"revision"`
-	Account   int64      `json:"account"` // the user who placed the order
-	Day       string     `json:"day"`
-	Catalogue string     `json:"catalogue"` // digest of the catalogue version used for pricing
-	Currency  string     `json:"currency"`
-	Fee       int64      `json:"fee"`
-	Claim     string     `json:"claim,omitempty"` // ID of the warranty case
-	Lines     []Line     `json:"lines"`
-	Shipments []Shipment `json:"shipments,omitempty"`
-	Events    []Event    `json:"events"`
+	Revision  int64         `json:"revision"`
+	Account   int64         `json:"account"` // the user who placed the order
+	Day       string        `json:"day"`
+	Catalogue string        `json:"catalogue"` // digest of the catalogue version used for pricing
+	Currency  string        `json:"currency"`
+	Fee       int64         `json:"fee"`
+	Claim     string        `json:"claim,omitempty"`   // ID of the warranty case
+	Claimed   []ClaimedPart `json:"claimed,omitempty"` // the claim's parts when the order was placed
+	Lines     []Line        `json:"lines"`
+	Shipments []Shipment    `json:"shipments,omitempty"`
+	Events    []Event       `json:"events"`
 
 	Expected *int64   `json:"expected,omitempty"` // the total that a UBL order anticipated
 	Declined []string `json:"declined,omitempty"` // UBL elements whose terms the seller's own terms replace

@@ -104,7 +104,7 @@ func (s *Service) submit(
 // vehicleFacts is the log's information about the vehicles of a draft.
 type vehicleFacts struct {
 	models map[string]parts.Model // keyed by VIN
-	claim  string
+	claim  Claim
 }
 
 // examine validates a draft, normalises its VINs and looks up the vehicles on the log.
@@ -123,16 +123,14 @@ func (s *Service) examine(ctx context.Context, by authz.Principal, d *Draft) (kn
 	known.models = map[string]parts.Model{}
 	for _, item := range d.Items {
 		if d.Warranty && (item.VIN == "" || item.VIN != d.Items[0].VIN) {
-			return known, form.Errors{"warranty": i18n.M("parts.warranty.help")}
+			return known, errNoClaim
 		}
 		if _, seen := known.models[item.VIN]; !seen && item.VIN != "" {
 			known.models[item.VIN] = s.Vehicles.Model(ctx, by, item.VIN)
 		}
 	}
 	if d.Warranty {
-		if known.claim, err = s.Vehicles.Claim(ctx, by, d.Items[0].VIN); err == nil && known.claim == "" {
-			err = form.Errors{"warranty": i18n.M("parts.warranty.help")}
-		}
+		known.claim, err = s.chooseClaim(ctx, by, d.Items)
 	}
 	return known, err
 }
@@ -200,8 +198,14 @@ func (op operation) place(d Draft, known vehicleFacts) (int64, error) {
 			return 0, err
 		}
 	}
+	if d.Warranty {
+		if earlier, err := claimOrders(op.tx, known.claim.ID); err != nil || len(earlier) >= maxClaimOrders {
+			return 0, cmp.Or[error](err, form.Errors{"warranty": i18n.M("parts.error.claim_orders", "limit", maxClaimOrders)})
+		}
+	}
 	o := &Order{
-		Client: op.by.Client, Account: op.by.Account, Terms: d.Terms, Day: op.day(0), Claim: known.claim,
+		Client: op.by.Client, Account: op.by.Account, Terms: d.Terms, Day: op.day(0),
+		Claim: known.claim.ID, Claimed: known.claim.Parts,
 		Catalogue: catalogue.Digest, Currency: catalogue.Currency, Expected: d.expected, Declined: d.declined,
 	}
 	err = op.tx.Get(`INSERT INTO part_orders (customer, state, warranty, detail) VALUES (?, '', ?, '{}')
@@ -210,6 +214,9 @@ func (op operation) place(d Draft, known vehicleFacts) (int64, error) {
 		return 0, err
 	}
 	for i, item := range d.Items {
+		if err := op.redeemHolds(item); err != nil {
+			return 0, err
+		}
 		offer, err := op.findOffer(catalogue, ItemField(i, "number"), item.Number)
 		if err != nil {
 			return 0, err

@@ -87,6 +87,7 @@ type Request struct {
 	Reply  string    `json:"reply,omitempty"`
 	File   string    `json:"file,omitempty"` // attachment ID
 	Events []Event   `json:"events"`
+	Hold   *Line     `json:"hold,omitempty"` // the available special parts that the requester has not ordered yet
 }
 
 // Number returns the request's number.
@@ -100,6 +101,8 @@ func (r *Request) source() string { return fmt.Sprint(requestPrefix, r.ID) }
 // Next returns the stages to which a user may move the request.
 func (r *Request) Next(by authz.Principal) []Stage {
 	switch {
+	case r.Hold != nil && by.Can(parts.OrderParts):
+		return []Stage{Withdrawn}
 	case r.Stage.finished():
 	case by.Can(parts.SupplyParts) && r.Order == 0:
 		steps := []Stage{Requested, Ordered, InImport, Customs, Available, Refused}
@@ -267,7 +270,10 @@ func (op operation) advanceRequest(r *Request, step Step) error {
 	case step.Stage == Credited:
 		err = op.credit(r)
 	case step.Stage == Available:
-		r.Part, err = op.listedNumber(step.Part)
+		err = op.hold(r, step.Part)
+	case r.Hold != nil:
+		part := r.Hold.Part
+		err = cmp.Or(op.releaseHold(r, r.Hold.Quantity), op.fillBackOrders(part))
 	case step.Stage.finished() && r.Order != 0:
 		err = op.countReturn(r, -r.Quantity)
 	}
@@ -279,15 +285,6 @@ func (op operation) advanceRequest(r *Request, step Step) error {
 		r.Due = time.Time{}
 	}
 	return op.commitRequest(r, "parts.request_updated")
-}
-
-func (op operation) listedNumber(typed string) (string, error) {
-	catalogue, err := parts.Current(op.tx)
-	if err := cmp.Or(err, requireText("number", typed, maxLine)); err != nil {
-		return "", err
-	}
-	offer, err := op.findOffer(catalogue, "number", typed)
-	return offer.Number, err
 }
 
 // credit refunds returned parts at the invoiced price. It puts the parts back into stock unless they are defective.
@@ -340,7 +337,7 @@ func (op operation) commitRequest(r *Request, action string) error {
 	}
 	r.Events = append(r.Events, event)
 	return errors.Join(
-		op.tx.Exec(`UPDATE part_requests SET finished = ?, detail = ? WHERE id = ?`, r.Stage.finished(), store.JSON(r), r.ID),
+		saveRequest(op.tx, r),
 		op.Notify(op.tx, notify.Event{
 			Client: r.Client, Kind: notify.Business, Topic: r.source(), State: string(r.Stage),
 			Message: r.notification(), Path: RequestPath(r.ID), Permission: parts.ViewParts,

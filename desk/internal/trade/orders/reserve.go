@@ -84,8 +84,12 @@ func (op operation) passOn(o *Order) error {
 	return nil
 }
 
-// fillBackOrders reserves a part's available stock for the orders that await it, oldest first.
+// fillBackOrders reserves a part's available stock for the special requests and then the orders that await it, oldest
+// first.
 func (op operation) fillBackOrders(part int64) error {
+	if err := op.fillHolds(part); err != nil {
+		return err
+	}
 	for {
 		o, err := store.One(op.tx, scanOrder, selectOrder+`id = (SELECT min(order_id) FROM back_orders WHERE part = ?)`, part)
 		if errors.Is(err, store.ErrNotFound) {

@@ -50,8 +50,9 @@ type Service struct {
 type Vehicles interface {
 	// Model returns the zero Model if the model is unknown or is not disclosed to the user.
 	Model(ctx context.Context, by authz.Principal, vin string) parts.Model
-	// Claim returns the ID of an open warranty claim that requests parts, or "".
-	Claim(ctx context.Context, by authz.Principal, vin string) (string, error)
+	// Claims returns a member's warranty claims that request parts and are neither refused nor withdrawn, newest
+	// first. An empty name selects the host.
+	Claims(ctx context.Context, by authz.Principal, vin, member string) ([]Claim, error)
 }
 
 // operation is a write transaction on behalf of a user.
@@ -161,6 +162,13 @@ func (s *Service) Erase(tx *store.Tx, customer int64) error {
 		customer, AwaitingApproval, WarrantyReview, Confirmed, PartlyShipped)
 	if err != nil {
 		return err
+	}
+	holding, err := store.All(tx, scanRequest, selectHolding+`IS NOT NULL AND customer = ?`, customer)
+	if err != nil {
+		return err
+	}
+	for _, r := range holding {
+		open = append(open, &Order{Lines: []Line{*r.Hold}})
 	}
 	err = tx.Exec(`DELETE FROM attachments WHERE form_id IN (SELECT ? || id FROM part_requests WHERE customer = ?)`,
 		requestPrefix, customer)

@@ -1,6 +1,7 @@
 package orders
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/rectype"
+	"github.com/milepost-log/milepost/record/jcs"
 )
 
 // Histories implements Vehicles with the desk's read model. A client can normally look up only its own vehicles. If
@@ -47,26 +49,49 @@ func (h Histories) Model(ctx context.Context, by authz.Principal, vin string) (m
 	return model
 }
 
-// Claim implements Vehicles. It need not check the claim's evidence, because the log accepts a claim for parts only
+// Claims implements Vehicles. It need not check a claim's evidence, because the log accepts a claim for parts only
 // with a defect report and a specialist's report.
-func (h Histories) Claim(ctx context.Context, by authz.Principal, vin string) (string, error) {
+func (h Histories) Claims(ctx context.Context, by authz.Principal, vin, member string) (claims []Claim, err error) {
 	if !h.discloses(ctx, by, vin) {
-		return "", nil
+		return nil, nil
 	}
 	h.Source.Invalidate(vin)
 	history, err := h.Source.CaseHistory(ctx, vin)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	for _, c := range slices.Backward(history.Meaning.Cases) {
-		if c.Kind != "warranty" || !c.Open || c.State == "refused" {
+		if c.Kind != "warranty" || c.By.Member != cmp.Or(member, h.Log.Name()) ||
+			slices.Contains([]string{"refused", "refused_final", "withdrawn"}, c.State) {
 			continue
 		}
-		if claim := history.Find(c.Case); claim != nil && claim.Record.Body.Get("parts_requested").Int == 1 {
-			return c.Case, nil
+		opening := history.Find(c.Case)
+		if opening == nil || opening.Record.Body.Get("parts_requested").Int != 1 {
+			continue
+		}
+		claim := Claim{ID: c.Case, Open: c.Open, Parts: claimedParts(opening.Record.Body)}
+		for _, order := range history.Meaning.Cases {
+			if order.Kind != "order" || order.About != c.Case || !order.Open && order.State != "received" {
+				continue
+			}
+			if placed := history.Find(order.Case); placed != nil {
+				body := placed.Record.Body
+				claim.Parts = append(claim.Parts,
+					ClaimedPart{Number: body.Get("part_no").Str, Hundredths: 100 * body.Get("quantity").Int, OnLog: true})
+			}
+		}
+		claims = append(claims, claim)
+	}
+	return claims, nil
+}
+
+func claimedParts(claim jcs.Value) (claimed []ClaimedPart) {
+	for _, line := range claim.Get("lines").List {
+		for _, part := range line.Get("parts").List {
+			claimed = append(claimed, ClaimedPart{Number: part.Get("no").Str, Hundredths: part.Get("quantity_100").Int})
 		}
 	}
-	return "", nil
+	return claimed
 }
 
 // ModelOf determines the vehicle model from the optional fields of the search form. If both a model name and a VIN

@@ -49,22 +49,31 @@ type BookedItem struct {
 	Warehouse string `json:"warehouse"`
 	Number    string `json:"number"`
 	Quantity  int64  `json:"quantity"`
+	Reorder   *int64 `json:"reorder_level,omitempty" doc:"sets the reorder level; 0 removes it"`
 
 	row int // row number in the imported file; 0 if the item was not imported
 }
 
 // StockLayout is the layout of a stock file. The number of rows is limited because the whole file is booked in one
 // transaction.
-var StockLayout = table.Layout{Required: []string{"warehouse", "number", "quantity"}, MaxRows: 10_000}
+var StockLayout = table.Layout{
+	Required: []string{"warehouse", "number", "quantity"}, Optional: []string{"reorder_level"}, MaxRows: 10_000,
+}
 
 // ParseStock reads the items of a CSV or XLSX file.
 func ParseStock(data []byte) (items []BookedItem, err error) {
 	err = form.ReadTable(StockLayout, data, func(row table.Record) error {
-		quantity, ok := scalar.ParseDecimal(row.Get("quantity"), 0)
-		if !ok {
-			quantity = -1 // the booking reports it, together with the file's other problems
+		number := func(text string) int64 {
+			if n, ok := scalar.ParseDecimal(text, 0); ok {
+				return n
+			}
+			return -1 // the booking reports it, together with the file's other problems
 		}
-		items = append(items, BookedItem{row.Get("warehouse"), row.Get("number"), quantity, row.Line})
+		item := BookedItem{Warehouse: row.Get("warehouse"), Number: row.Get("number"), row: row.Line}
+		if item.Quantity = number(row.Get("quantity")); row.Has("reorder_level") {
+			item.Reorder = new(number(cmp.Or(row.Get("reorder_level"), "0")))
+		}
+		items = append(items, item)
 		return nil
 	})
 	return items, err
@@ -84,6 +93,7 @@ type StockChange struct {
 	Number    string `json:"number"`
 	Before    int64  `json:"before"`
 	After     int64  `json:"after"`
+	Reorder   *int64 `json:"reorder_level,omitempty"`
 }
 
 // TestBooking returns the effects that a booking would have, and stores nothing.
@@ -158,7 +168,13 @@ func (op operation) bookItem(kind parts.MovementKind, item BookedItem, report fu
 		}
 		movement.OnHand -= level.OnHand
 	}
-	report(StockChange{warehouse.Name, item.Number, level.OnHand, level.OnHand + movement.OnHand})
+	report(StockChange{warehouse.Name, item.Number, level.OnHand, level.OnHand + movement.OnHand, item.Reorder})
+	if item.Reorder != nil {
+		err := checkRange("reorder_level", *item.Reorder, 0, maxBooked)
+		if err := cmp.Or(err, parts.SetReorderLevel(op.tx, part, warehouse.ID, *item.Reorder)); err != nil {
+			return err
+		}
+	}
 	if err := parts.Move(op.tx, movement); err != nil {
 		return err
 	}

@@ -130,18 +130,19 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, number string) (D
 type Contract struct {
 	Client int64
 	Name   string
+	Member string           // the client's name on the log; empty if it is not a member
 	Rates  map[string]int64 // maps discount groups to hundredths of a per cent; the key "" is the default
 }
 
 // Contracts returns a page of the corporate clients.
 func (s *Service) Contracts(ctx context.Context, by authz.Principal, after string) (store.Page[Contract], error) {
 	scan := func(row store.Row) (c Contract, err error) {
-		err = row.Scan(&c.Client, &c.Name, store.JSON(&c.Rates))
+		err = row.Scan(&c.Client, &c.Name, &c.Member, store.JSON(&c.Rates))
 		return c, err
 	}
 	return Read(ctx, s.cfg.DB, by, PriceParts, func(tx *store.Tx) (store.Page[Contract], error) {
 		return store.List(tx, scan, store.Query{
-			Select: "id, name, (SELECT json_group_object(part_group, rate) FROM contract_discounts WHERE customer = id)",
+			Select: "id, name, member, (SELECT json_group_object(part_group, rate) FROM contract_discounts WHERE customer = id)",
 			From:   "clients JOIN customers ON id = customer", Where: "kind = 'company'",
 			Key: []string{"customer"}, After: after,
 		})

@@ -1,9 +1,11 @@
 package parts
 
 import (
+	"context"
 	"errors"
 	"time"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
@@ -118,4 +120,46 @@ func Bitmap(tx *store.Tx, blocks int) ([]uint64, error) {
 		return struct{}{}, err
 	}, `SELECT block, bits FROM stock_bitmap WHERE block < ?`, blocks)
 	return bitmap, err
+}
+
+// SetReorderLevel sets the unreserved quantity below which a warehouse should reorder a part. Zero means never.
+func SetReorderLevel(tx *store.Tx, part, warehouse, level int64) error {
+	return tx.Exec(`INSERT INTO stock_levels (part, warehouse, reorder) VALUES (?, ?, ?)
+		ON CONFLICT (part, warehouse) DO UPDATE SET reorder = excluded.reorder`, part, warehouse, level)
+}
+
+// StockItem is a row of the stock list.
+type StockItem struct {
+	Number    string `json:"number"`
+	Name      string `json:"name"`
+	Warehouse string `json:"warehouse"`
+	OnHand    int64  `json:"on_hand"`
+	Reserved  int64  `json:"reserved"`
+	Reorder   int64  `json:"reorder_level"`
+}
+
+// Shortfall returns the quantity that would restore the reorder level.
+func (i StockItem) Shortfall() int64 { return max(0, i.Reorder-(i.OnHand-i.Reserved)) }
+
+// Stock returns a page of the parts that have stock or a reorder level, or only of those below that level.
+func (s *Service) Stock(ctx context.Context, by authz.Principal, onlyLow bool, after string) (store.Page[StockItem], error) {
+	scan := func(row store.Row) (i StockItem, err error) {
+		var p Part
+		err = row.Scan(store.JSON(&p), &i.Warehouse, &i.OnHand, &i.Reserved, &i.Reorder)
+		i.Number, i.Name = p.Number, p.Name
+		return i, err
+	}
+	query := store.Query{
+		// A withdrawn part can still have stock, so use its last listing.
+		Select: `(SELECT detail FROM part_revisions r JOIN catalogue_versions USING (version)
+			WHERE r.part = l.part AND detail <> '' ORDER BY version DESC LIMIT 1), name, on_hand, reserved, reorder`,
+		From: "stock_levels l CROSS JOIN warehouses w ON w.id = warehouse", Where: "(on_hand > 0 OR reorder > 0)",
+		Key: []string{"l.part", "l.warehouse"}, After: after,
+	}
+	if onlyLow {
+		query.Where = "on_hand - reserved < reorder"
+	}
+	return Read(ctx, s.cfg.DB, by, SupplyParts, func(tx *store.Tx) (store.Page[StockItem], error) {
+		return store.List(tx, scan, query)
+	})
 }
