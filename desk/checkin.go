@@ -5,6 +5,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // Line is one item of work, as typed on the check-in form.
@@ -21,7 +22,7 @@ func (d *Desk) CheckIn(ctx context.Context, account int64, vin, mileage string, 
 	edit := visits.Edit{ID: draft.ID, Input: draft.Input}
 	edit.Mileage = mileage
 	for _, l := range lines {
-		edit.Lines = append(edit.Lines, visits.Line{
+		edit.Jobs = append(edit.Jobs, work.Job{
 			Work: l.Work, Part: l.Part, Price: l.Price, Pay: l.Pay, Campaign: l.Campaign,
 		})
 	}

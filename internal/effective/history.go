@@ -193,3 +193,19 @@ func isOdometerEvent(r *record.Record) bool {
 func isCorrection(r *record.Record) bool {
 	return r.Type == rectype.CorrectionWithdrawn || r.Type == rectype.CorrectionAmended
 }
+
+// Committer returns the record that first stated a commitment in one of an entry's versions, because the opening is
+// bound to that record. It is the given record, unless an amendment has added the commitment. h may be nil.
+func (h *History) Committer(hash string, r *record.Record, commitment string) *record.Record {
+	states := func(r *record.Record) bool {
+		return slices.ContainsFunc(r.Commitments(), func(c record.Committed) bool { return c.Commitment == commitment })
+	}
+	if e := h.Entry(hash); e != nil && len(e.Corrections) > 0 && !states(e.Original) {
+		for _, c := range e.Corrections {
+			if states(c.Record) {
+				return c.Record
+			}
+		}
+	}
+	return r
+}

@@ -32,7 +32,7 @@ type Vehicle struct {
 	Refused  string // error code if access was denied
 
 	Verdict    *buyer.Answer       // nil if the node disclosed too little for a verdict
-	Meaning    *verify.Meaning     // used only if Options.Members is set
+	Meaning    *verify.Meaning     // for Options.Members, and for the costs of amended visits
 	Results    []verify.Result     // used only if Options.Members is set
 	Unattended []verify.Unattended // used only if Options.Members is set
 }
@@ -220,7 +220,7 @@ type CodeRow struct {
 
 // Of builds the report.
 func Of(vehicles []Vehicle, costs Costs, o Options) *Report {
-	s := &sums{Options: o, costs: costs, groups: map[string]map[string]*group{}, codes: map[string]*code{}}
+	s := &sums{Options: o, costs: maps.Clone(costs), groups: map[string]map[string]*group{}, codes: map[string]*code{}}
 	r := &Report{AsOf: o.AsOf, From: o.From, To: o.To, Vehicles: []VehicleRow{}, Due: []DueRow{}, Recalls: []CaseRow{}, Claims: []CaseRow{}}
 	r.Total.Cost = Money{}
 	members := Scorecard{}

@@ -67,6 +67,7 @@ func (s *sums) vehicle(v *Vehicle) VehicleRow {
 		if e.Record == nil || e.Record.Type != rectype.ServiceVisit || !s.holds(dayOf(e.Record.EventTime)) {
 			continue
 		}
+		s.addAmendedCosts(v, e)
 		s.visit(&row, e.Record)
 	}
 	s.scans(v)
@@ -131,6 +132,19 @@ func (s *sums) line(w *Work, r *record.Record, line recbody.Line) {
 		w.Cost.add(*a)
 	} else if line.Cost != "" {
 		w.Unopened++
+	}
+}
+
+// addAmendedCosts makes the costs that amendments have added to a visit available under the visit's own record ID.
+func (s *sums) addAmendedCosts(v *Vehicle, e judge.Entry) {
+	if v.Meaning == nil {
+		return
+	}
+	for _, line := range recbody.LinesOf(e.Record.Body) {
+		committer := v.Meaning.Effective.Committer(e.Hash, e.Record, line.Cost)
+		if cost, ok := s.costs[[2]string{committer.ID, line.Cost}]; ok && committer != e.Record {
+			s.costs[[2]string{e.Record.ID, line.Cost}] = cost
+		}
 	}
 }
 

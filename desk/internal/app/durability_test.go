@@ -43,7 +43,7 @@ func TestVisitSurvivesOutageAndRestart(t *testing.T) {
 	d.Cluster.Stop()
 	form := ada.NewVisit(vin, "84210", "work0", "Brakes", "price0", "148")
 	file := ada.Attach(form, desktest.PDF("Invoice")).HTML
-	path := ada.SaveVisit(form).Shows(msg("visit.saved.pending"), "148.00 EUR").
+	path := ada.SaveVisit(form).Shows(msg("visit.pending"), "148.00 EUR").
 		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
 	ada.Get("/visit").Shows(msg("visit.save.offline"))
 	ada.Try("/cars/" + vin).WantStatus(http.StatusServiceUnavailable)
@@ -73,11 +73,11 @@ func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
 	clerk.SaveVisit(duplicate)
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
-	clerk.WaitFor(path, msg("visit.saved.refused"))
+	clerk.WaitFor(path, msg("visit.refused.hint"))
 	clerk.Get("/").Shows(msg("refusal.key_unknown")).Lacks(msg("outbox.all_sent"))
 
 	clerk.Register()
-	clerk.SaveVisit(wantFields(t, clerk.Get("/visit?like="+form.Get("id")), "price0", "731.45 EUR"))
+	clerk.SaveVisit(wantFields(t, clerk.Get("/visit?like="+form.Get("id")), "price0", "731.45"))
 	d.Drain()
 	clerk.Get(path).Shows(msg("visit.accepted"), "731.45", msg("visit.files.count", "count", "1"))
 	work := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")[1]
@@ -93,7 +93,8 @@ func TestRefusedVisitIsCorrectedAndThenErased(t *testing.T) {
 		clerk.Try(path + "/papers/" + file).WantStatus(http.StatusGone).Shows(msg("attachment.erased"))
 		wantRows(t, d, 0, "attachment_chunks")
 		wantRows(t, d, 0, "amounts WHERE value <> '' OR commitment_key IS NOT NULL")
-		wantRows(t, d, 0, "visits WHERE input LIKE '%731.45%'")
+		wantRows(t, d, 0, "visits WHERE (input LIKE '%731.45%' OR input LIKE '%73145%') AND id = '"+form.Get("id")+"'")
+		wantRows(t, d, 0, "visit_events WHERE amount || previous LIKE '%73145%' AND visit = '"+form.Get("id")+"'")
 		d.Stop()
 	}
 }
@@ -160,7 +161,7 @@ func TestRestoredDeskDoesNotRepeatAVisit(t *testing.T) {
 	d.Start()
 	refused := ada.WaitFor(ada.SaveVisit(form).Path, msg("refusal.id_reused"))
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit")
-	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks(msg("outbox.refused_entry"), msg("visit.saved.refused"))
+	ada.Post(refused.Path+"/discard", refused.Form("revision")).Lacks(msg("outbox.refused_entry"), msg("visit.refused.hint"))
 }
 
 func TestFullDiskSavesNoPartOfAVisit(t *testing.T) {

@@ -38,6 +38,7 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 		register.Imports(registerArea),
 
 		workshop.Visits(workshopArea),
+		workshop.Setup(workshopArea),
 
 		cases.Casework(casesArea),
 		cases.Oversight(casesArea),

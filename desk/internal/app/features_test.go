@@ -174,7 +174,7 @@ func addOwnerWithData(t *testing.T, d *desktest.Desk) (owner authz.Principal) {
 			INSERT INTO ticket_messages VALUES
 				(1, 'A', '', 1, 7, 70, 0, 1, 0, 'my question'), (2, 'B', '', 2, 8, 80, 0, 1, 0, 'foreign question');
 			INSERT INTO visits SELECT column1, 1, '', 'open', 1, 1, '', 'V', '', 0, NULL, json_object('notes', column2), '', '',
-				'null', 0, column3, column4, NULL, NULL
+				'null', 0, column3, column4, NULL, NULL, '', '', 0, 0
 			FROM (VALUES ('1', 'my booking', 7, NULL), ('2', 'foreign booking', 8, 7), ('3', 'foreign visit', NULL, 8))`)
 	}))
 	return authz.Principal{Account: 70, Client: 7, Role: authz.Owner}

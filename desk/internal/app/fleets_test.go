@@ -154,7 +154,9 @@ func TestEstimatesAreApprovedWithinTheFleetLimit(t *testing.T) {
 	estimate(visits.InProgress, s.vin, "price0", "250")
 	estimate(visits.AwaitingApproval, s.vin, "price0", "250.01")
 	estimate(visits.AwaitingApproval, s.vin, "price0", "10 CHF")
-	estimate(visits.AwaitingApproval, s.vin, "price0", "10", "work1", "Engine")
+	estimate(visits.AwaitingApproval, s.vin, "price0", "200", "work1", "Engine", "price1", "60")
+	unpriced := s.clerk.NewVisit(s.vin, "50000", "do", "save", "work0", "Clutch", "price0", "10", "work1", "Engine", "vat", "20")
+	setStage(s.clerk, s.clerk.SaveVisit(unpriced).Path, visits.AwaitingApproval).Shows(msg("repair.error.no_estimate"))
 	estimate(visits.AwaitingApproval, desktest.VIN(3), "price0", "10")
 	s.manager.Get("/").Shows(msg("fleet.approved", "amount", "300.00 EUR"))
 

@@ -17,6 +17,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
@@ -81,7 +82,7 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 		Lacks(msg("visit.accepted"), msg("repair.checked_in")).Path
 	ada.Get("/").Lacks(msg("outbox.visit_draft")).Section(msg("board.lane.expected")).Shows("AB-123-CD", "Odile Exemple")
 	ada.Get("/orders").Row("AB-123-CD", "Odile Exemple", msg("repair.stage.booked"), "2 March 2099")
-	wantFields(t, ada.Get("/visit"), "rate", "83,70", "vat", "20")
+	wantFields(t, ada.Get("/visit"), "rate", "", "vat", "") // an order's rates are its own
 	edit := func(u *desktest.User, fields ...string) url.Values {
 		return desktest.Set(u.Get(path+"?go=on").Form("editor", "do", "save"), fields...)
 	}
@@ -105,11 +106,11 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada.SaveVisit(edit(ada, "work0", "Brakes", "part0", "2 x 41060", "origin0", "oem", "price0", "89€50",
 		"work1", "Reflash", "ecu1", "ABS", "version1", "2.1", "price1", "40", "pay1", "warranty", "next_km", "60000"))
 	mechanic.SaveVisit(edit(mechanic, "hours0", "1,5", "rate", "1")).Lacks("EUR")
-	mechanic.Get(path + "/sheet").Shows(msg("repair.labour", "hours", "1.5")).Lacks("EUR")
+	mechanic.Get(path + "/sheet").Shows(msg("work.measure.hur", "quantity", "1.5")).Lacks("EUR")
 	wantTotals := func(page *desktest.Page) {
 		t.Helper()
-		page.Labelled(msg("repair.net")).ShowsExactly("255.05 EUR")
-		page.Labelled(msg("repair.share")).ShowsExactly("215.05 EUR")
+		page.Labelled(msg("repair.all_payers")).ShowsExactly("255.05 EUR")
+		page.Labelled(msg("repair.net")).ShowsExactly("215.05 EUR")
 		page.Labelled(msg("repair.vat.amount", "rate", "20")).ShowsExactly("43.01 EUR")
 		page.Labelled(msg("repair.gross")).ShowsExactly("258.06 EUR")
 	}
@@ -122,8 +123,9 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	setStage(mechanic, path, visits.InProgress)
 	wantRecords(t, d.Cluster, vin, "odometer.reading")
 
-	// Only the revision that was reviewed can be closed.
-	ada.Try(path + "/review").Shows(msg("repair.error.number"))
+	// Only the revision that was reviewed can be closed, and only once the estimate is decided.
+	ada.Post(path+"/finish", edit(ada)).Shows(msg("repair.error.unapproved"))
+	ada.Post(path+"/decision", ada.Get(path).Form("estimate", "decision", "approve", "channel", "phone"))
 	reviewed := ada.Post("/visit", edit(ada, "do", "review", "order", "OR-7", "work0", "Odile's brakes")).
 		Shows(msg("repair.reminder.personal")).Form("revision")
 	mechanic.SaveVisit(edit(mechanic, "work0", "Front brakes"))
@@ -150,8 +152,8 @@ func TestRepairOrderFromBookingToCollection(t *testing.T) {
 	ada.CheckIn(vin, "52301 mi", "customer", "Marc Modele")
 	ada.Get(path + "/sheet").Shows("Odile Exemple").Lacks("Marc")
 	desktest.Must(t, d.Customers.Erase(t.Context(), ada.Principal, 1))
-	ada.Get(path).Lacks("Odile", "Marc")
-	wantRows(t, d, 0, "visits WHERE input LIKE '%squeal%' OR work_id AND input LIKE '%83,70%'")
+	ada.Get(path).Lacks("Odile", "Modele")
+	wantRows(t, d, 0, "visits WHERE input LIKE '%squeal%'")
 }
 
 func TestClientBooksAndApproves(t *testing.T) {
@@ -176,24 +178,32 @@ func TestClientBooksAndApproves(t *testing.T) {
 	setStage(ada, "/visit/"+noShow, visits.Cancelled).Shows(msg("repair.stage.cancelled"))
 	wantProgress(t, d, desktest.VIN(2), "booked 2099-03-01", "cancelled")
 
-	tab := ada.Get(path+"?go=on").Form("editor", "do", "save", "km", "9000", "order", "7", "work0", "Pads", "price0", "90")
+	tab := ada.Get(path+"?go=on").Form("editor", "do", "save", "km", "9000", "order", "7", "work0", "Pads", "price0", "90",
+		"vat", "20")
 	ada.SaveVisit(tab)
 	setStage(ada, path, visits.AwaitingApproval)
-	part := visits.DeliveredPart{Number: "41060", Quantity100: 200, Price: scalar.Amount{Hundredths: 30_00, Currency: "EUR"}}
+	part := visits.DeliveredPart{
+		StockPart: visits.StockPart{Number: "41060", Price: scalar.Amount{Hundredths: 15_00, Currency: "EUR"}}, Quantity100: 200,
+	}
 	storetest.Update(t, d.DB, func(tx *store.Tx) error {
-		orders, err := visits.Orders(tx, vin, time.Time{}, 0, "")
+		orders, err := visits.Orders(tx, vin, time.Time{}, 0, true, "")
 		if err != nil || len(orders.Items) != 1 || orders.Items[0].Notes != "" {
 			t.Fatalf("the client sees %+v (%v)", orders, err)
 		}
+		approve := func(revision int64) error {
+			_, err := d.Visits.DecideEstimate(tx, id, visits.Answer{Revision: revision, All: work.Approved}, "portal.estimate_approved")
+			return err
+		}
 		seen := orders.Items[0].Revision
 		desktest.Must(t, d.Visits.AddPart(tx, id, part))
-		if err := d.Visits.DecideEstimate(tx, id, seen, true); fault.Code(err) != "desk_conflict" {
+		if err := approve(seen); fault.Code(err) != "desk_conflict" {
 			t.Errorf("approving an outdated estimate: %v", err)
 		}
-		return errors.Join(d.Visits.DecideEstimate(tx, id, seen+1, true), d.Visits.AddPart(tx, id, part))
+		return errors.Join(approve(seen+1), approve(seen+1), d.Visits.AddPart(tx, id, part))
 	})
-	ada.Post("/visit", tab).Shows(msg("visit.conflict"))
-	ada.Get(path+"/review").Shows("2 x 41060", msg("repair.reminder.estimate", "amount", "120.00 EUR"))
+	// The page that was open all along removes neither the parts nor the approvals.
+	ada.SaveVisit(tab).Row(msg("repair.event.approved"), "Pads", "108.00 EUR")
+	ada.Get(path+"/review").Shows("41060", msg("repair.error.unapproved")).Lacks(msg("repair.finish"))
 	wantProgress(t, d, vin, "booked 2099-03-02", "diagnosing", "awaiting_approval", "in_progress")
 }
 
@@ -222,7 +232,7 @@ func TestCheckInAlertsAndOutage(t *testing.T) {
 		msg("visit.warning.use", "mileage", "61,000 km"), msg("alert.offline"))
 	desktest.Set(draft, "km", "12", "do", "save", "order", "OR-1", "work0", "Booster", "campaign0", desktest.Campaign)
 	ada.Post("/visit", draft).WantStatus(422).Shows(msg("visit.warning.below_last", "mileage", "41,000 km"))
-	path := closeOrder(ada, ada.SaveVisit(draft).Path).Shows(msg("visit.saved.pending")).Path
+	path := closeOrder(ada, ada.SaveVisit(draft).Path).Shows(msg("visit.pending")).Path
 
 	log.Start()
 	ada.Post("/send", nil)
@@ -264,5 +274,5 @@ func TestDismissedRefusalBecomesADraft(t *testing.T) {
 	d.Cluster.Start()
 	clerk.Post("/send", nil)
 	clerk.Post(clerk.WaitFor("/", msg("outbox.refused_entry")).URL(`.+/dismiss$`), nil).Lacks(msg("outbox.refused_entry"))
-	wantFields(t, clerk.Get(path), "km", "84210", "price0", "148.00 EUR")
+	wantFields(t, clerk.Get(path), "km", "84210", "price0", "148")
 }

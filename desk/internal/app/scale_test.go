@@ -26,6 +26,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 var scaleVisits = flag.Int("visits", 500_000, "size of the larger desk in BenchmarkScale; the smaller has a tenth")
@@ -81,7 +82,7 @@ func addGeneratedVehicle(tx *store.Tx, admin *desktest.User, n int) error {
 		visit := &visits.Visit{
 			ID: drafts.NewID(at), State: visits.Closed, Account: admin.Account, CreatedAt: at,
 			Vehicle: details.VIN, VehicleName: "Renault Clio", Odometer: int64(15_000 * (i + 1)),
-			Input: visits.Input{Unit: "KMT", Order: generatedOrder(n, i), Lines: []visits.Line{{Work: "Yearly service"}}},
+			Input: visits.Input{Unit: "KMT", Order: generatedOrder(n, i), Sheet: work.Sheet{Jobs: []work.Job{{Work: "Yearly service"}}}},
 		}
 		if n%vehiclesPerOpen == 0 && i == visitsPerVehicle-1 {
 			visit.State = visits.Open

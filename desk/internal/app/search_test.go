@@ -91,9 +91,13 @@ func TestCheckInAcceptsAPlateAndOffersTheBooking(t *testing.T) {
 	ada.Post("/visit?ask=1", again.Form("editor", "do", "save", "separate", "1")).Shows(msg("repair.checked_in"))
 	wantRows(t, d, 2, "visits WHERE state = 'open'")
 
+	// Looking a vehicle up leaves no draft.
+	ada.Post("/visit/check", ada.NewVisit(desktest.VIN(5), ""))
+	wantRows(t, d, 0, "visits WHERE state = 'draft'")
+
 	// A draft remains a booking or a check-in.
 	for start, heading := range map[string]string{"/visit?book=1": "visit.book", "/visit": "visit.title"} {
-		draft := ada.Post("/visit/check", ada.Get(start).Form("editor", "vin", desktest.VIN(5))).Form("editor")
+		draft := ada.Post("/visit/check", ada.Get(start).Form("editor", "vin", desktest.VIN(5), "notes", "Rattles")).Form("editor")
 		ada.Get("/visit/" + draft.Get("id")).Section(msg(heading))
 	}
 

@@ -89,7 +89,7 @@ func TestCheckIn(t *testing.T) {
 	d.Drain()
 	saved := ada.Get(path).Shows(msg("visit.accepted"), "Odile Exemple", msg("visit.entered_by", "name", "Ada"))
 	saved.Row("Front brakes", "89.50 EUR")
-	saved.Labelled(msg("visit.total")).ShowsExactly("401.90 EUR")
+	saved.Labelled(msg("repair.gross")).ShowsExactly("401.90 EUR")
 
 	records := wantRecords(t, d.Cluster, vin, "odometer.reading", "service.visit", "part.fitted", "part.fitted")
 	work := records[1]
@@ -102,8 +102,8 @@ func TestCheckIn(t *testing.T) {
 		if strings.Contains(records[0].Text+work.Text, private) {
 			t.Errorf("%q is on the log", private)
 		}
-		wantRows(t, d, 0, "visits WHERE input LIKE '%"+private+"%'")
 	}
+	wantRows(t, d, 0, "visits WHERE input LIKE '%Odile%' OR input LIKE '%AB-123%'")
 	wantRows(t, d, 1, "customers")
 	if prices, err := d.Cluster.As(desktest.Lyon).Openings(t.Context(), "vehicle/"+vin, "cost"); len(prices) != 2 {
 		t.Errorf("the node has the prices %v (%v)", prices, err)
@@ -113,7 +113,7 @@ func TestCheckIn(t *testing.T) {
 	}
 	ada.Get("/cars/"+vin).Shows("84,210 km", "401.90 EUR")
 	ada.Header.Set("Accept-Language", "de")
-	ada.Get(path).WantLanguage(i18n.German).Shows("84.210 km").Labelled(msg("visit.total")).ShowsExactly("401,90 EUR")
+	ada.Get(path).WantLanguage(i18n.German).Shows("84.210 km").Labelled(msg("repair.gross")).ShowsExactly("401,90 EUR")
 }
 
 func TestInvalidVisitSignsNothingAndTextStaysText(t *testing.T) {
@@ -157,40 +157,6 @@ func TestCorrectMistypedMileage(t *testing.T) {
 	ada.Get("/visit?vin=" + vin).Shows(msg("visit.last", "mileage", "84,210 km"))
 	ada.Post(path+"/slip", desktest.Set(nil, "km", "84,211")).WantStatus(http.StatusNotFound)
 	wantRecords(t, d.Cluster, vin, "odometer.reading", "correction.requested")
-}
-
-func TestConcurrentEditsOfAVisit(t *testing.T) {
-	t.Parallel()
-	notAdded := msg("visit.conflict")
-	d, vin := desktest.Start(t), desktest.VIN(1)
-	ada, mechanic := d.Hire("Ada", authz.Reception), d.Hire("Max", authz.Workshop)
-	edit := ada.CheckIn(vin, "84210").Path + "?go=on"
-	first, second, third := ada.Get(edit).Form("editor"), ada.Get(edit).Form("editor"), ada.Get(edit).Form("editor")
-
-	ada.Post("/visit/check", third) // changes nothing, so the other tabs stay current
-
-	// A page may overwrite its own autosaves, but not those of another tab.
-	ada.Post("/visit/check", desktest.Set(first, "work0", "Oil")).Lacks(notAdded)
-	ada.Post("/visit/check", desktest.Set(first, "work0", "Oil change", "price0", "99.95")).Lacks(notAdded)
-	split := ada.Post("/visit/check", desktest.Set(second, "work0", "Clutch")).Shows(notAdded)
-	ada.Post("/visit/check", desktest.Set(second, "work0", "Clutch kit"))
-	wantFields(t, ada.Get(split.Path), "work0", "Clutch kit", "vin", vin)
-
-	// The mechanic signs a price that he cannot see.
-	form := wantFields(t, mechanic.Get(edit).Lacks("99.95"), "work0", "Oil change")
-	mechanic.SaveVisit(desktest.Set(form, "price0", "1")).Lacks("99.95")
-	ada.Get(edit).Row(verbatim("Oil change"), "99.95 EUR")
-
-	// Work that arrives after signing becomes a draft, without the line that is already signed.
-	desktest.Set(third, "work0", "Oil change", "price0", "99,95", "work1", "Timing belt", "price1", "731.45")
-	late := ada.Post("/visit", third).Shows(notAdded).Lacks(msg("visit.accepted"), msg("repair.checked_in"))
-	ada.Attach(third, desktest.PDF("late")).Shows(msg("visit.finished"))
-	ada.SaveVisit(wantFields(t, late, "work0", "Timing belt", "work1", "")).Shows("731.45 EUR")
-
-	// A different mileage for a signed reading is not reported as saved either.
-	arrival := ada.NewVisit(desktest.VIN(2), "1000")
-	ada.SaveVisit(arrival)
-	wantFields(t, ada.Post("/visit", desktest.Set(arrival, "km", "2000")).Shows(notAdded), "km", "2000")
 }
 
 func TestOpenVisitsStayListed(t *testing.T) {

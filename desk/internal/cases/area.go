@@ -30,5 +30,6 @@ func New(below *workshop.Area) *Area {
 	})
 	a.Oversight = oversight.New(a.DB, a.Log, a.Model, a.Jobs)
 	a.Investigations = investigation.New(investigation.Config{DB: a.DB, Log: a.Log, Model: a.Model, Jobs: a.Jobs})
+	a.OrderPanels = append(a.OrderPanels, a.orderClaims)
 	return a
 }

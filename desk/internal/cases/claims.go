@@ -7,10 +7,15 @@ import (
 	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/cases/casework"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
+	"github.com/milepost-log/milepost/desk/internal/workshop"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // ledgerView is the data of claims.html.
@@ -133,4 +138,21 @@ func totalsOf(order string, figures *readmodel.Figures) ui.Table {
 	}
 	row := append([]ui.Cell{ui.TextCell(order)}, figureCells(figures.All()...)...)
 	return ui.Table{Columns: figureColumns("claim"), Rows: [][]ui.Cell{row}}
+}
+
+// orderClaims lists a repair order's claims. It offers to file one for a closed order's warranty or recall work.
+func (a *Area) orderClaims(r *ui.Request, order *visits.Visit) (workshop.OrderPanel, error) {
+	panel := workshop.OrderPanel{Title: i18n.M("claims.title"), Table: ui.Table{Columns: ui.Columns("claim", "claimed", "approved", "paid")}}
+	claims, err := store.Read(r.Context(), a.DB, func(tx *store.Tx) ([]readmodel.Claim, error) {
+		return readmodel.ClaimsOfOrder(tx, r.Principal, a.Log.Name(), order.Vehicle, order.Order)
+	})
+	for _, claim := range claims {
+		state := ui.Cell{Text: vehicles.CodeLabel("case.state", claim.State), Detail: i18n.Value(i18n.Date(claim.Opened)), URL: claim.Path()}
+		panel.Table.Rows = append(panel.Table.Rows, append([]ui.Cell{state}, figureCells(claim.Claimed, claim.Approved, claim.Paid)...))
+	}
+	claimable := slices.ContainsFunc(order.Done(), func(job work.Job) bool { return job.Pay == "warranty" || job.Pay == "campaign" })
+	if len(claims) == 0 && claimable && order.Work() != nil && r.Principal.Can(authz.OpenCases) {
+		panel.Action = ui.Link{Label: i18n.M("claims.order.file"), URL: vehicles.Path(order.Vehicle) + "/open/claim?visit=" + order.ID}
+	}
+	return panel, err
 }

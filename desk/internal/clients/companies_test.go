@@ -75,11 +75,11 @@ func TestCompanyManagesItsAccounts(t *testing.T) {
 	book := "/cars/" + vin + "/book"
 	repair := kim.Post(book, kim.Get(book).Form("day", "day", g.day(1))).WantStatus(http.StatusOK).Path
 	g.estimate(strings.TrimPrefix(repair, "/repairs/"))
-	approval := kim.Get(repair).Form("revision", "decision", "approve")
+	approval := kim.Get(repair).Form("estimate", "decision", "approve")
 	kim.Post(repair, approval).WantStatus(http.StatusUnprocessableEntity).Shows("300.00 EUR")
 	other.Post(repair, approval).WantStatus(http.StatusNotFound)
-	ines.Post(repair, desktest.Set(maps.Clone(approval), "revision", "1")).WantStatus(http.StatusConflict)
-	ines.Post(repair, approval).Shows(msg("portal.repair.approved", "amount", "312.40 EUR"))
+	ines.Post(repair, desktest.Set(maps.Clone(approval), "estimate", "", "revision", "1")).WantStatus(http.StatusConflict)
+	ines.Post(repair, approval).Row(msg("repair.event.approved"), "312.40 EUR", "Ines")
 
 	act(closing("Kim")).Lacks("Kim")
 	kim.Get("/").Shows(msg("signin.title")).Lacks(vin)
@@ -215,7 +215,8 @@ func TestBookingsStayPrivateAfterAnUnreadableSale(t *testing.T) {
 	}))
 
 	// The seller's notes are erased even though the order is then checked in under the buyer's name.
-	g.estimate(strings.TrimPrefix(own, "/repairs/"))
+	order := "/visit/" + strings.TrimPrefix(own, "/repairs/")
+	g.ada.SaveVisit(g.ada.Get(order+"?go=on").Form("editor", "do", "save", "km", "84210", "customer", "Marc", "role", "owner"))
 	const countNotes = `SELECT count(*) FROM visits WHERE input LIKE '%Squeaks%' AND customer <> ?`
 	before := storetest.Value[int](t, g.DB, countNotes, seller.Principal.Client)
 	desktest.Must(t, g.Customers.EraseSelf(t.Context(), seller.Principal))

@@ -111,7 +111,7 @@ func (g *garage) estimate(order string) {
 	g.t.Helper()
 	checkIn := g.ada.Get("/visit/" + order).Link(msg("repair.check_in")).Attr("href")
 	g.ada.SaveVisit(g.ada.Get(checkIn).Form("editor", "do", "save",
-		"km", "84210", "work0", "Brake pads", "price0", "312.40"))
+		"km", "84210", "work0", "Brake pads", "price0", "312.40", "vat", "0"))
 	g.setStage(order, visits.AwaitingApproval)
 }
 

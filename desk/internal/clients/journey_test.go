@@ -140,6 +140,6 @@ func (j *journey) sell() {
 	next.Get(car).Shows("84,210").Lacks("Odile", "312.40", "Squeaks", j.order)
 	next.Try("/repairs/" + j.order).WantStatus(http.StatusNotFound)
 	j.settle()
-	next.Get("/").Lacks(msg("portal.repair.awaiting_approval"), msg("portal.repair.approved"),
+	next.Get("/").Lacks(msg("portal.repair.awaiting_approval"), msg("repair.event.approved"),
 		msg("reminder.reader.link"))
 }

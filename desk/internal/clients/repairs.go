@@ -1,15 +1,19 @@
 package clients
 
 import (
-	"net/http"
-	"strconv"
+	"errors"
+	"net/url"
+	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/clients/selfservice"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/workshop"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // openRepair is a repair order as its customer sees it.
@@ -17,8 +21,9 @@ type openRepair struct {
 	Order          *visits.Visit
 	Plate, Vehicle string // set only where the page is not about one vehicle
 	Status         i18n.Message
-	Steps          []repairStep // empty for a booking
-	Bill           visits.Bill  // empty while the workshop is still preparing the estimate
+	Steps          []repairStep     // empty for a booking
+	Jobs           []work.PricedJob // the customer's; empty while the workshop is still preparing the estimate
+	Bill, Estimate work.Bill        // Estimate is the part that awaits the customer's decision
 	CanDecide      bool
 }
 
@@ -36,7 +41,7 @@ var stepOfStage = map[visits.Stage]int{
 func describeRepair(r *ui.Request, order *visits.Visit) openRepair {
 	repair := openRepair{
 		Order: order, Status: selfservice.DescribeProgress(order.Progress),
-		CanDecide: order.Stage == visits.AwaitingApproval && r.Principal.Can(authz.RequestService),
+		CanDecide: order.AwaitsAnswer() && r.Principal.Can(authz.RequestService),
 	}
 	reached, checkedIn := stepOfStage[order.Stage]
 	if !checkedIn {
@@ -48,28 +53,64 @@ func describeRepair(r *ui.Request, order *visits.Visit) openRepair {
 	} {
 		repair.Steps = append(repair.Steps, repairStep{Label: label, Done: i < reached, Current: i == reached})
 	}
-	if repair.CanDecide || order.Stage != visits.Diagnosing && r.Principal.Can(authz.ViewInvoices) {
-		repair.Bill = order.Bill()
+	preparing := order.Stage == visits.Diagnosing && !order.Asked
+	if !repair.CanDecide && (preparing || !r.Principal.Can(authz.ViewInvoices)) {
+		return repair
 	}
+	// Once there has been an estimate, further work appears only when the workshop asks for its approval.
+	shown := func(job work.PricedJob) bool {
+		return job.Payer() == work.Customer && (!job.Standing.Open() || !order.Asked || order.AwaitsAnswer())
+	}
+	repair.Jobs = slices.DeleteFunc(order.Priced(), func(job work.PricedJob) bool { return !shown(job) })
+	repair.Bill, repair.Estimate = order.Sum(shown), order.Estimate()
 	return repair
 }
 
-func (p vehiclePages) repair(r *ui.Request) error {
+// repairView is the data of portal-repair.html.
+type repairView struct {
+	openRepair
+	Decisions []workshop.Activity
+	Chosen    url.Values // the choices of a rejected answer
+	Error     i18n.Message
+}
+
+func (p vehiclePages) repair(r *ui.Request) error { return p.renderRepair(r, nil) }
+
+func (p vehiclePages) renderRepair(r *ui.Request, problems form.Errors) error {
 	order, err := p.SelfService.Repair(r.Context(), r.Principal, r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	page := r.Page("portal-repair", vehicleSection(r), i18n.M("portal.repair.title"))
-	return r.Render(http.StatusOK, page, describeRepair(r, order))
+	view := repairView{openRepair: describeRepair(r, order), Chosen: r.PostForm, Error: problems[""]}
+	if r.Principal.Can(authz.ViewInvoices) || r.Principal.Can(authz.RequestService) {
+		decisions, err := p.SelfService.Decisions(r.Context(), order)
+		if err != nil {
+			return err
+		}
+		for _, decision := range decisions {
+			if decision.Channel != visits.InPortal {
+				decision.Author = "" // a member of staff
+			}
+			if decision.Channel == visits.ByLimit && !r.Principal.Can(authz.ViewInvoices) {
+				decision.Receipt = 0
+			}
+			view.Decisions = append(view.Decisions, workshop.DescribeEvent(decision))
+		}
+	}
+	return r.Render(ui.FormStatus(problems), r.Page("portal-repair", vehicleSection(r), i18n.M("portal.repair.title")), view)
 }
 
 func (p vehiclePages) decide(r *ui.Request) error {
-	id, decision := r.PathValue("id"), r.PostFormValue("decision")
-	revision, err := strconv.ParseInt(r.PostFormValue("revision"), 10, 64)
-	if err != nil || decision != "approve" && decision != "decline" {
+	id, answer := r.PathValue("id"), workshop.ReadAnswer(r)
+	if answer.Estimate == "" && answer.Revision < 1 {
 		return drafts.ErrInvalidForm
 	}
-	if err := p.SelfService.Decide(r.Context(), r.Principal, id, revision, decision == "approve"); err != nil {
+	answer.Note = ""
+	err := p.SelfService.Decide(r.Context(), r.Principal, id, answer)
+	if problems, ok := errors.AsType[form.Errors](err); ok {
+		return p.renderRepair(r, problems)
+	}
+	if err != nil {
 		return err
 	}
 	return r.Redirect(selfservice.RepairPath(id))

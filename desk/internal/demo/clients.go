@@ -75,7 +75,7 @@ func admitOwner(w *world) {
 		_, err := reception.desk.Clients.Admit(w.ctx, reception.Principal, car.customer, admission, i18n.English)
 		w.check(err)
 		w.join("owner", car.customer)
-		w.notifyProgress(car.vin)
+		w.notifyProgress(car.vin, car.customer)
 	})
 }
 
@@ -93,12 +93,12 @@ func applyForAccess(w *world) {
 }
 
 // notifyProgress tells a newly admitted client about a vehicle's open repair orders.
-func (w *world) notifyProgress(vin string) {
+func (w *world) notifyProgress(vin string, client int64) {
 	d := w.desks[garage]
 	// Send the reminders first, so that the newest notification is about the repair.
 	w.check(d.Reminders.CheckDue(w.ctx))
 	w.check(d.DB.Update(w.ctx, func(tx *store.Tx) error {
-		page, err := visits.Orders(tx, vin, time.Time{}, 0, "")
+		page, err := visits.Orders(tx, vin, time.Time{}, client, true, "")
 		for _, order := range page.Items {
 			if order.Editable() {
 				err = errors.Join(err, d.SelfService.NotifyProgress(tx, order))

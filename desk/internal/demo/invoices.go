@@ -20,11 +20,7 @@ func (w *world) invoice(orderID string, v *vehicle, daysAgo int) {
 			Category: ubl.StandardRate, PaymentDays: 14,
 		}))
 	}
-	order, err := u.desk.Visits.Get(w.ctx, u.Principal, orderID)
-	if !w.check(err) {
-		return
-	}
-	if invoice, err := u.desk.Billing.InvoiceRepair(w.ctx, u.Principal, order); w.check(err) {
+	if invoice, err := u.desk.Billing.InvoiceRepair(w.ctx, u.Principal, orderID, billing.AnyVersion, ""); w.check(err) {
 		w.schedulePayment(u, invoice, daysAgo)
 	}
 }

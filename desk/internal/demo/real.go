@@ -38,7 +38,7 @@ func importRealHistories(w *world) {
 		})
 		w.today(func() {
 			owner := person(vehicleCount + 1 + i)
-			w.openOrder(string(car.VIN), visits.Booked, "expected", w.day(3+i), "plate", fmt.Sprintf("GB-90%d-EX", i),
+			w.openOrder(string(car.VIN), visits.Booked, "order", fmt.Sprint("OR-", 2025+i), "expected", w.day(3+i), "plate", fmt.Sprintf("GB-90%d-EX", i),
 				"customer", owner.Name, "phone", owner.Phone,
 				"notes", "First service in France.\nThe British readings are real. Source: "+car.Source+".")
 		})

@@ -80,7 +80,7 @@ func functionRoles() (choices []role) {
 var scenes = []func(*world){
 	hireStaff,
 	openPortals,
-	brandPortals,
+	brandPortals, setUpWorkshop,
 	buildVehicles,
 	registerCustomers,
 	admitFleet,

@@ -60,8 +60,8 @@ func testTutorial(t *testing.T, _ *world, v *visitor) {
 	b.See(msg("repair.checked_in"))
 
 	b.Click(b.Link(msg("repair.edit")))
-	b.Fill("[name=order]", "OR-2050")
 	b.Fill("[name=work0]", "Annual service")
+	b.Fill("[name=hours0]", "1.2")
 	b.Click("[name=op][value=OIL]")
 	b.Click(b.Button(msg("repair.review")))
 	b.Click(b.Button(msg("repair.finish")))

@@ -2,8 +2,10 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // job is a kind of work.
@@ -19,18 +22,19 @@ type job struct {
 	workType, serviceType  string // the log's codes
 	hundredthsOfHour       int64
 	parts                  int64 // price of the parts for a car of 25,000 euros, in cents
-	overnight              bool  // the vehicle stays until the end of the week
+	part                   string
+	overnight              bool // the vehicle stays until the end of the week
 }
 
 var (
-	annualService = job{"Annual service", "OIL", "service", "maintenance", 120, 89_50, false}
-	frontBrakes   = job{"Front brake discs and pads", "BRK-F", "brakes", "repair", 150, 214_00, true}
-	rearBrakes    = job{"Rear brake pads", "BRK-R", "brakes", "repair", 80, 64_90, false}
-	tyres         = job{"Two front tyres", "TYR", "tyres", "tyres", 70, 196_00, false}
-	battery       = job{"Replace the battery", "BAT", "battery", "repair", 30, 149_00, false}
-	clutch        = job{"Clutch", "CLU", "clutch", "repair", 450, 468_00, true}
-	suspension    = job{"Suspension", "SUS", "suspension", "repair", 240, 238_00, true}
-	bodywork      = job{"Bodywork on the rear door", "BDY", "body", "body", 380, 310_00, true}
+	annualService = job{"Annual service", "OIL", "service", "maintenance", 120, 89_50, "Service kit", false}
+	frontBrakes   = job{"Front brake discs and pads", "BRK-F", "brakes", "repair", 150, 214_00, "Discs and pads", true}
+	rearBrakes    = job{"Rear brake pads", "BRK-R", "brakes", "repair", 80, 64_90, "Brake pads", false}
+	tyres         = job{"Two front tyres", "TYR", "tyres", "tyres", 70, 196_00, "Pair of tyres", false}
+	battery       = job{"Replace the battery", "BAT", "battery", "repair", 30, 149_00, "Battery", false}
+	clutch        = job{"Clutch", "CLU", "clutch", "repair", 450, 468_00, "Clutch kit", true}
+	suspension    = job{"Suspension", "SUS", "suspension", "repair", 240, 238_00, "Arm and joints", true}
+	bodywork      = job{"Bodywork on the rear door", "BDY", "body", "body", 380, 310_00, "Paint and materials", true}
 
 	// repairs lists the unplanned jobs, in proportion to their frequency.
 	repairs = []job{frontBrakes, frontBrakes, rearBrakes, tyres, tyres, battery, battery, clutch, suspension, bodywork}
@@ -39,10 +43,11 @@ var (
 // fields returns the job as the first line of the check-in form.
 func (j job) fields(v *vehicle, payer string) []string {
 	price := int64(float64(j.parts)*(0.5+v.price/50_000)) / 10 * 10
-	return []string{
-		"work0", j.description, "operation0", j.operation, "hours0", euros(j.hundredthsOfHour), "price0", euros(price),
-		"pay0", payer,
+	fields := []string{"work0", j.description, "operation0", j.operation, "hours0", euros(j.hundredthsOfHour), "pay0", payer}
+	if j.part == "" {
+		return fields
 	}
+	return append(fields, "number0_0", "", "name0_0", j.part, "price0_0", euros(price))
 }
 
 type plannedOrder struct {
@@ -146,18 +151,59 @@ func (w *world) openOrder(vin string, stage visits.Stage, pairs ...string) {
 	if !w.check(u.saveOrder(w.ctx, edit)) {
 		return
 	}
+	if stage == visits.AwaitingParts || stage == visits.InProgress || stage == visits.Ready {
+		w.check(u.approveByPhone(w.ctx, edit.ID))
+	}
 	if stage == visits.Ready {
 		w.check(u.finishOrder(w.ctx, edit.ID, false))
-	} else if order, err := u.desk.Visits.Get(w.ctx, u.Principal, edit.ID); w.check(err) && order.Stage != stage {
-		next := visits.Progress{Stage: stage, Expected: order.Expected}
-		w.check(u.desk.Visits.SetProgress(w.ctx, u.Principal, edit.ID, order.Progress, next))
+		return
+	}
+	order, err := u.desk.Visits.Get(w.ctx, u.Principal, edit.ID)
+	if w.check(err) && order.Stage != stage {
+		next := visits.Progress{Stage: stage, Expected: order.Expected, Time: order.Time}
+		w.check(u.desk.Visits.SetProgress(w.ctx, u.Principal, edit.ID, order.Progress, next, false))
 		w.check(u.await(w.ctx, edit.ID))
 	}
 }
 
+// approveByPhone records that the customer has approved an order's jobs, if any need that.
+func (u user) approveByPhone(ctx context.Context, id string) error {
+	order, err := u.desk.Visits.Get(ctx, u.Principal, id)
+	if err != nil || len(order.Estimate().Jobs) == 0 {
+		return err
+	}
+	answer := visits.Answer{Estimate: order.EstimateKey(), All: work.Approved, Channel: visits.ByPhone}
+	return u.desk.Visits.Record(ctx, u.Principal, id, answer)
+}
+
+// setUpWorkshop enters the garage's rates, service packages and opening hours.
+func setUpWorkshop(w *world) {
+	rates := url.Values{
+		"name0": {"Mechanical"}, "rate0": {"78"}, "name1": {"Electrical"}, "rate1": {"92"}, "vat0": {"0"}, "prefix": {"OR-"},
+	}
+	calendar := url.Values{"capacity": {"12"}}
+	for day := time.Monday; day <= time.Saturday; day++ {
+		calendar.Set(work.JobField("hours", int(day)), "8-18")
+	}
+	packages := work.Sheet{Currency: "EUR", Jobs: []work.Job{
+		{Work: "Oil and filter change", Hours: "0.8", Operation: "OIL", Lines: []work.Line{
+			{ID: "oil", Name: "Engine oil 5W-30", Quantity: "4.5", Unit: "LTR", Price: "14"},
+			{ID: "filter", Name: "Oil filter", Price: "12"},
+		}},
+		{Work: "Air conditioning recharge", Hours: "0.7", Rate: "0", Price: "89"},
+		{Work: "Wheel alignment", Hours: "0.9"},
+	}}
+	settings := w.desks[garage].Setup
+	w.check(errors.Join(
+		settings.SaveRates(w.ctx, administrator, 0, "EUR", rates),
+		settings.SaveCalendar(w.ctx, administrator, 1, calendar),
+		settings.SavePackages(w.ctx, administrator, 2, packages),
+	))
+}
+
 // fillWorkshop enters the current orders, in every stage.
 func fillWorkshop(w *world) {
-	waterPump := job{description: "Replace the water pump", hundredthsOfHour: 250, parts: 186_40}
+	waterPump := job{description: "Replace the water pump", hundredthsOfHour: 250, parts: 186_40, part: "Water pump"}
 	diagnosis := job{description: "Diagnosis", hundredthsOfHour: 50}
 	for _, order := range []struct {
 		number, vehicle int
@@ -187,8 +233,13 @@ func fillWorkshop(w *world) {
 			v := w.vehicle(order.vehicle)
 			fields := append(order.job.fields(v, order.payer),
 				"order", fmt.Sprint("OR-", order.number), "expected", w.day(order.due), "notes", order.notes)
-			if order.stage != visits.Booked {
+			if order.stage == visits.Booked {
+				fields = append(fields, "time", fmt.Sprint(8+order.number%3, ":30"))
+			} else {
 				fields = append(fields, "km", fmt.Sprint(v.km(arrival)))
+			}
+			if order.vehicle == ownersCar {
+				fields = append(fields, "work1", "Replace the wiper blades", "price1", "29.50")
 			}
 			w.openOrder(v.vin, order.stage, fields...)
 		})

@@ -82,7 +82,7 @@ func New(cfg Config) *Area {
 			return webhooks.VehicleChange{VIN: vin, Kind: change.Kind, LogIndex: change.Index}.Publish(tx)
 		},
 		OnErasure: func(tx *store.Tx, erasure readmodel.Erasure) error {
-			return attachments.Erase(tx, erasure.Record, erasure.Digest)
+			return a.Attachments.Erase(tx, erasure.Record, erasure.Digest)
 		},
 	})
 	// A job that is parked with a vehicle's subject as its event runs again when that history changes.

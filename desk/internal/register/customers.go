@@ -107,6 +107,7 @@ func (p customerPages) add(r *ui.Request) error {
 type CustomerPanel struct {
 	Title, Summary i18n.Message
 	Table          ui.Table
+	All            string // URL of the whole list; optional
 }
 
 // PanelRows is the number of rows in a CustomerPanel.

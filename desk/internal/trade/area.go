@@ -35,6 +35,7 @@ func New(below *cases.Area) *Area {
 		DB: a.DB, Billing: a.Billing, Vehicles: orders.Histories{Source: a.Model, Log: a.Log},
 		Notify: a.Notify.Post, WorkingDays: a.Log.WorkingDays, Fit: orders.FitInto(a.Visits),
 	}
+	a.Visits.Stock, a.Visits.StandardVAT = orders.WorkshopStock{Orders: a.Orders}, billing.StandardRate
 	a.CustomerPanels = append(a.CustomerPanels, a.customerInvoices)
 	a.ClaimOrders = a.claimOrders
 	a.Model.Observe(orders.ObserveWear)

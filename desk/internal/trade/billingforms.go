@@ -144,8 +144,11 @@ func creditSpec(invoice billing.Detail) form.Spec {
 	for i, line := range invoice.Lines {
 		spec.Fields = append(spec.Fields, form.Field{
 			Name: billing.QuantityField(i), Kind: form.Text, Value: fmt.Sprint(creditable[i]),
-			Label: i18n.Raw(line.Description), Help: i18n.M("billing.credit_quantity"),
+			Label: line.Title(), Help: i18n.M("billing.credit_quantity"),
 		})
+		if line.Measure != 0 {
+			spec.Fields[i].Help = i18n.M("billing.credit_whole", "quantity", line.Supplied())
+		}
 	}
 	spec.Fields = append(spec.Fields,
 		form.Field{Name: "reason", Kind: form.Text, Label: i18n.M("billing.reason"), Required: true})

@@ -16,6 +16,7 @@ func (p billingPages) staffRoutes() []ui.Route {
 		ui.Handle("GET /billing/{customer}", authz.ManageBilling, ui.Show(statements)),
 		ui.Handle("POST /billing/{customer}", authz.ManageBilling, ui.Post(statements)),
 		ui.Handle("POST /invoices/{invoice}", authz.ManageBilling, ui.Post(documentPage{p})),
+		ui.Handle("GET /orders/parts", authz.EnterVisits, p.suggestParts).ForScript(),
 		ui.Handle("GET /visit/{id}/invoice", authz.ManageBilling, ui.Show(repairs)),
 		ui.Handle("POST /visit/{id}/invoice", authz.ManageBilling, ui.Post(repairs)),
 	)

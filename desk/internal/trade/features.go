@@ -47,7 +47,7 @@ func Billing(a *Area) platform.Feature {
 			},
 			Routes:  p.staffRoutes(),
 			Finders: []ui.Finder{p.finder(authz.ManageBilling)},
-			Todos:   []ui.TodoSource{a.InvoiceTodos},
+			Todos:   []ui.TodoSource{a.InvoiceTodos, a.repairTodos},
 			Setup:   []ui.SetupSource{p.setup},
 		},
 		Portal: platform.Site{
@@ -116,7 +116,7 @@ func Parts(a *Area) platform.Feature {
 		Data: privacy.Data{
 			Impersonal: []string{
 				"catalogue_versions", "parts", "part_revisions", "part_terms", "warehouses", "stock_movements",
-				"stock_levels", "stock_bitmap", "delivery_tariffs", "worn_parts",
+				"stock_levels", "stock_bitmap", "delivery_tariffs", "worn_parts", "workshop_stock",
 			},
 			Personal: []string{"part_orders", "carts", "shortcuts"},
 			Unexported: map[string]string{

@@ -17,6 +17,7 @@ type documentView struct {
 	billing.Detail
 	Status      ui.Cell
 	AccountPath string
+	OrderPath   string // empty unless the user can open the invoiced repair order
 	Forms       []form.View
 }
 
@@ -30,6 +31,9 @@ func (p documentPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	view := documentView{Detail: d, Status: p.statusCell(d.Document), AccountPath: "/billing"}
+	if id := d.RepairOrder(); id != "" && r.Principal.Can(authz.EnterVisits) {
+		view.OrderPath = "/visit/" + id
+	}
 	if r.Principal.Can(authz.ManageBilling) {
 		view.AccountPath = accountPath(d.Customer)
 		if d.Kind() == billing.InvoiceKind {

@@ -5,7 +5,10 @@ import (
 	"context"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/register"
+	"github.com/milepost-log/milepost/desk/internal/workshop/setup"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
 
@@ -13,6 +16,10 @@ import (
 type Area struct {
 	*register.Area
 	Visits *visits.Service
+	Setup  *setup.Service
+
+	// OrderPanels lets the areas above add their objects to a repair order's page. An empty panel is omitted.
+	OrderPanels []func(*ui.Request, *visits.Visit) (OrderPanel, error)
 }
 
 // New builds the services.
@@ -22,7 +29,9 @@ func New(below *register.Area) *Area {
 		DB: a.DB, Log: a.Log, Model: a.Model, Submit: a.Submit, Attachments: a.Attachments, Customers: a.Customers,
 		ClientSigner: a.clientSigner,
 	}
+	a.Setup = &setup.Service{DB: a.DB}
 	a.Visits.HandleJobs(a.Jobs)
+	a.Attachments.OnAmountErased = append(a.Attachments.OnAmountErased, visits.ErasePrices)
 	a.OrdersOf = a.vehicleOrders
 	a.CustomerPanels = append(a.CustomerPanels, a.customerOrders)
 	return a
@@ -35,4 +44,11 @@ func (a *Area) clientSigner(ctx context.Context) (authz.Principal, error) {
 		return authz.Principal{}, err
 	}
 	return authz.Principal{Account: setup.Account, Role: authz.PortalKey}, nil
+}
+
+// OrderPanel is a list on a repair order's page.
+type OrderPanel struct {
+	Title  i18n.Message
+	Table  ui.Table
+	Action ui.Link // optional
 }

@@ -52,18 +52,22 @@ func (a *Area) WorkshopBoard(r *ui.Request) (board []ui.BoardColumn, err error) 
 			column.Total += counts[stage]
 		}
 		for _, order := range orders.Items {
-			card := ui.BoardCard{
-				Plate: order.Plate, Title: i18n.Raw(order.Title()), Subtitle: i18n.Raw(order.Customer),
-				Text: i18n.Raw(cmp.Or(order.Work, order.Order)), Status: a.urgency(r, order), URL: order.Path(),
-			}
-			if order.OpenRecall {
-				card.Warning = i18n.M("board.recall")
-			}
-			column.Add(card, l.path())
+			column.Add(a.card(order, a.urgency(r, order)), l.path())
 		}
 		board = append(board, column)
 	}
 	return board, nil
+}
+
+func (a *Area) card(order visits.Row, status ui.Cell) ui.BoardCard {
+	card := ui.BoardCard{
+		Plate: order.Plate, Title: i18n.Raw(order.Title()), Subtitle: i18n.Raw(order.Customer),
+		Text: i18n.Raw(cmp.Or(order.Work, order.Order)), Status: status, URL: order.Path(),
+	}
+	if order.OpenRecall {
+		card.Warning = i18n.M("board.recall")
+	}
+	return card
 }
 
 // urgency returns the most important fact about a current order.
@@ -84,6 +88,8 @@ func (a *Area) urgency(r *ui.Request, order visits.Row) ui.Cell {
 		return ui.Cell{Tone: "bad", Text: i18n.M("board.declined")}
 	case order.Stage == visits.Booked && order.Expected < today:
 		return ui.Cell{Tone: "warn", Text: i18n.M("board.missed", "day", expected)}
+	case order.Stage == visits.Booked && order.Expected == today && order.Time != "":
+		return ui.Cell{Tone: "info", Text: i18n.M("board.arrives_at", "time", order.Time)}
 	case order.Stage == visits.Booked && order.Expected == today:
 		return ui.Cell{Tone: "info", Text: i18n.M("board.arrives_today")}
 	case order.Stage == visits.Booked:
@@ -122,5 +128,17 @@ func (p visitPages) todos(r *ui.Request) (ui.Todos, error) {
 			todo.Tone, todo.Text = "bad", i18n.M("repair.flagged")
 		}
 		return todo
+	}), err
+}
+
+// lateTodos lists the closed orders with edits that arrived too late.
+func (p visitPages) lateTodos(r *ui.Request) (ui.Todos, error) {
+	if !r.Principal.Can(visits.AmendOrders) {
+		return ui.Todos{}, nil
+	}
+	page, err := p.Visits.Archived(r.Context(), r.Principal, visits.LateOrders, visits.ListFilter{Limit: ui.MaxTodos})
+	all := ui.Link{Label: i18n.M("orders.title"), URL: "/orders?stage=" + string(visits.LateOrders)}
+	return ui.FirstTodos(page, all, func(order visits.Row) ui.Todo {
+		return ui.Todo{Tone: "warn", Text: i18n.M("repair.late"), Detail: orderTitle(order), Plate: order.Plate, URL: order.Path()}
 	}), err
 }

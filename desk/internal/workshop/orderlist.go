@@ -1,6 +1,7 @@
 package workshop
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -15,10 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
 
-// finishedFilter selects the orders that are in no lane.
-const finishedFilter = "finished"
-
-// list shows the current orders, or the finished ones.
+// list shows the current orders, or another selection.
 func (p visitPages) list(r *ui.Request) (err error) {
 	chosen, filter := r.FormValue("stage"), visits.ListFilter{Sort: r.Sort("open"), After: r.FormValue("open")}
 	if filter.Text = strings.TrimSpace(r.FormValue("q")); filter.Text != "" {
@@ -32,14 +30,16 @@ func (p visitPages) list(r *ui.Request) (err error) {
 			filter.Stages = l.stages
 		}
 	}
-	options = append(options, form.Option{Value: finishedFilter, Label: i18n.M("orders.finished")})
+	archives := []visits.Archive{visits.UnbilledOrders, visits.FinishedOrders, visits.AllOrders}
+	options = append(options, form.Options(archives, func(a visits.Archive) i18n.Message { return i18n.M("orders." + string(a)) })...)
 
 	names := []string{"plate", "vehicle", "customer", "state", "due"}
 	table := ui.Table{Columns: r.SortableColumns("open", names...)}
 	var orders store.Page[visits.Row]
-	if chosen == finishedFilter {
-		table.Columns = ui.Columns(names...)
-		orders, err = p.Visits.Finished(r.Context(), r.Principal, filter)
+	if archive := visits.Archive(chosen); archive.Valid() {
+		names[len(names)-1], filter.Customer = "date", max(0, ui.WholeNumber(r.FormValue("customer")))
+		table.Columns = ui.Columns(append(names, "invoice")...)
+		orders, err = p.Visits.Archived(r.Context(), r.Principal, archive, filter)
 	} else {
 		orders, err = p.Visits.InWorkshop(r.Context(), r.Principal, filter)
 	}
@@ -48,15 +48,17 @@ func (p visitPages) list(r *ui.Request) (err error) {
 	}
 	table.Columns, table.Pager = append(ui.Columns("order"), table.Columns...), r.Pager("open", orders.Next)
 	for _, order := range orders.Items {
-		due := ui.DayCell(order.Expected)
-		if urgency := p.urgency(r, order); order.Current() && urgency.Tone == "bad" {
-			due = urgency
-		}
-		table.Rows = append(table.Rows, []ui.Cell{
+		row := []ui.Cell{
 			{Text: orderTitle(order), Detail: i18n.Raw(excerpt(order.Work)), URL: order.Path()}, {Plate: order.Plate},
 			{Text: i18n.Raw(order.Title()), URL: vehicles.Path(order.Vehicle)}, ui.TextCell(order.Customer),
-			stageBadge(order.Stage), due,
-		})
+			stageBadge(order.Stage), ui.DayCell(order.Expected),
+		}
+		if day, _, _ := strings.Cut(order.Appointment, " "); visits.Archive(chosen).Valid() {
+			row = append(row[:len(row)-1], ui.DayCell(day), invoiceBadge(order.Invoicing))
+		} else if urgency := p.urgency(r, order); urgency.Tone == "bad" {
+			row[len(row)-1] = urgency
+		}
+		table.Rows = append(table.Rows, row)
 	}
 	text := form.Field{Name: "q", Kind: form.Search, Label: i18n.M("orders.filter"), Value: filter.Text}
 	stage := form.Field{Name: "stage", Kind: form.Select, Label: i18n.M("column.state"), Value: chosen, Options: options}
@@ -72,8 +74,12 @@ func (a *Area) customerOrders(r *ui.Request, customer int64) (register.CustomerP
 	if !r.Principal.Can(authz.EnterVisits) {
 		return register.CustomerPanel{}, nil
 	}
-	orders, err := a.Visits.LatestOfCustomer(r.Context(), r.Principal, customer, register.PanelRows)
+	filter := visits.ListFilter{Customer: customer, Limit: register.PanelRows}
+	orders, err := a.Visits.Archived(r.Context(), r.Principal, visits.AllOrders, filter)
 	panel := register.CustomerPanel{Title: i18n.M("orders.latest")}
+	if orders.Next != "" {
+		panel.All = fmt.Sprint("/orders?stage=all&customer=", customer)
+	}
 	panel.Table.Columns = ui.Columns("order", "vehicle", "state")
 	for _, order := range orders.Items {
 		panel.Table.Rows = append(panel.Table.Rows, []ui.Cell{
@@ -82,6 +88,16 @@ func (a *Area) customerOrders(r *ui.Request, customer int64) (register.CustomerP
 		})
 	}
 	return panel, err
+}
+
+func invoiceBadge(state visits.Invoicing) ui.Cell {
+	switch state {
+	case "":
+		return ui.Cell{}
+	case visits.Invoiced:
+		return ui.Cell{Tone: "good", Text: i18n.M("orders.invoice.issued")}
+	}
+	return ui.Cell{Tone: "warn", Text: i18n.M("orders.invoice." + string(state))}
 }
 
 func orderTitle(order visits.Row) i18n.Message {

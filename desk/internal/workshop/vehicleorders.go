@@ -24,8 +24,8 @@ func (a *Area) vehicleOrders(r *ui.Request, vin string) (orders register.Vehicle
 		i18n.M("vehicle.order"), i18n.M("history.column.date"), i18n.M("column.state"))
 	for _, v := range page.Items {
 		var jobs []string
-		for _, line := range v.FilledLines() {
-			jobs = append(jobs, line.Work)
+		for _, job := range v.Done() {
+			jobs = append(jobs, job.Work)
 		}
 		name, date := ui.Cell{Text: i18n.Raw(v.Order), URL: v.Path()}, ui.DateCell(v.CreatedAt)
 		if v.Order == "" {

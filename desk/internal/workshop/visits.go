@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strconv"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -13,7 +12,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/media"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // visitPages serves the check-in form and repair orders.
@@ -22,6 +23,7 @@ type visitPages struct{ *Area }
 func (p visitPages) routes() []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /orders", authz.EnterVisits, p.list),
+		ui.Handle("GET /diary", authz.EnterVisits, p.diary),
 		ui.Handle("GET /visit", authz.EnterVisits, p.begin),
 		ui.Handle("GET /visit/{id}", authz.EnterVisits, p.show),
 		ui.Handle("POST /visit/check", authz.EnterVisits, p.check).OnExpired(p.saveExpired),
@@ -31,6 +33,10 @@ func (p visitPages) routes() []ui.Route {
 		ui.Handle("GET /visit/{id}/sheet", authz.EnterVisits, p.jobSheet),
 		ui.Handle("POST /visit/{id}/finish", authz.EnterVisits, p.finish),
 		ui.Handle("POST /visit/{id}/progress", authz.EnterVisits, p.setProgress),
+		ui.Handle("POST /visit/{id}/decision", visits.RecordDecisions, p.recordDecision),
+		ui.Handle("GET /visit/{id}/amend", visits.AmendOrders, p.beginAmendment),
+		ui.Handle("POST /visit/{id}/amend", visits.AmendOrders, p.amend),
+		ui.Handle("POST /visit/{id}/late", visits.AmendOrders, p.dismissLate),
 		ui.Handle("POST /visit/{id}/slip", authz.EnterVisits, p.correct),
 		ui.Handle("POST /visit/{id}/close", authz.EnterVisits, p.close),
 		ui.Handle("POST /visit/{id}/discard", authz.EnterVisits, p.discard),
@@ -57,17 +63,14 @@ func (p visitPages) begin(r *ui.Request) (err error) {
 		return err
 	}
 	v := p.Visits.Begin(r.Context(), vin)
-	if v.Details, err = p.Visits.DefaultDetails(r.Context(), r.Principal); err != nil {
-		return err
-	}
-	if r.FormValue("book") != "" {
-		v.Purpose = string(visits.Book)
+	if v.Comeback = r.FormValue("comeback"); r.FormValue("book") != "" {
+		v.Purpose, v.Day = string(visits.Book), scalar.NormaliseDay(r.FormValue("day"))
 	} else if r.FormValue("separate") == "" {
 		existing, err := p.existingOrders(r, v)
 		if err != nil {
 			return err
 		}
-		if len(existing) == 1 && existing[0].Stage == visits.Booked {
+		if len(existing) == 1 && existing[0].Stage == visits.Booked && v.Comeback == "" {
 			return r.Redirect(existing[0].Path() + "?go=on")
 		}
 	}
@@ -95,23 +98,12 @@ func (p visitPages) readTyped(r *ui.Request) (edit visits.Edit, err error) {
 	return edit, err
 }
 
-// readEdit parses the form. If the user pressed a button that adds a line, it adds that line.
 func readEdit(r *ui.Request) visits.Edit {
-	for line := range visits.MaxLines {
-		r.ResolveAmounts("price" + strconv.Itoa(line))
-	}
+	r.ResolveAmounts(work.PriceFields(r.PostForm)...)
 	edit := visits.ParseEdit(r.PostForm)
-	if campaign := r.PostForm.Get("recall"); campaign != "" {
-		for len(edit.Lines) > 0 && edit.Lines[len(edit.Lines)-1].Empty() {
-			edit.Lines = edit.Lines[:len(edit.Lines)-1]
-		}
-		work := r.Printer.T("visit.recall.work", "number", campaign)
-		edit.Lines = append(edit.Lines, visits.Line{Work: work, Campaign: campaign, Pay: "campaign"})
+	if campaign := work.SingleLine(r.PostForm.Get("recall")); campaign != "" {
+		edit.Add = work.Job{Work: r.Printer.T("visit.recall.work", "number", campaign), Campaign: campaign, Pay: "campaign"}
 	}
-	if r.PostForm.Has("more") {
-		edit.Lines = append(edit.Lines, visits.Line{})
-	}
-	edit.Lines = edit.Lines[:min(len(edit.Lines), visits.MaxLines)]
 	return edit
 }
 
@@ -152,8 +144,8 @@ func (p visitPages) save(r *ui.Request) error {
 	return r.Redirect("/visit/" + edit.ID)
 }
 
-// redirectConflict handles a conflicting edit by redirecting to the separate draft in which the edit was stored. It
-// returns any other error unchanged.
+// redirectConflict handles an edit that was not applied by redirecting to the visit that holds its input. It returns any
+// other error unchanged.
 func redirectConflict(r *ui.Request, err error) error {
 	if conflict, ok := errors.AsType[*visits.ConflictError](err); ok {
 		return r.Redirect(conflict.Draft.Path())

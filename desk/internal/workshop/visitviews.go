@@ -2,7 +2,6 @@ package workshop
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,9 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
-	"github.com/milepost-log/milepost/desk/internal/register/customers"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/media"
@@ -22,24 +19,27 @@ import (
 	"github.com/milepost-log/milepost/verify/render"
 )
 
-// minVisitLines is the number of work lines that an empty form shows.
-const minVisitLines = 2
-
-// visitFormView is the data of visit.html.
+// visitFormView is the data of visit.html and visit-amend.html.
 type visitFormView struct {
 	*visits.Review
-	Heading       i18n.Message
-	Editor        string
-	OnFile        visits.Contact // the plate and customer stored for the vehicle
-	Facts         []form.Fact    // see checkInFacts
-	Payers        []string
-	PartOrigins   []string
-	SuggestedWork []i18n.Message
-	ShowPrices    bool
-	EditContact   bool
-	Existing      []visits.Row // the vehicle's other bookings and open orders
-	Asking        bool         // the check-in waits for the user to choose between them and another order
-	Separate      bool         // the user wants another order nevertheless
+	Heading     i18n.Message
+	Editor      string
+	Action      string      // receives the buttons that show the form again
+	Facts       []form.Fact // see checkInFacts
+	Work        jobEditor
+	Conflicts   []conflictView // about the order's own values
+	Roles       []visits.Role
+	ShowPrices  bool
+	EditContact bool
+	Existing    []visits.Row // the vehicle's other bookings and open orders
+	Asking      bool         // the check-in waits for the user to choose between them and another order
+	Separate    bool         // the user wants another order nevertheless
+	Reason      string       // of an amendment
+}
+
+// ContactKey changes whenever the choices about the typed customer change.
+func (v visitFormView) ContactKey() string {
+	return fmt.Sprint(v.OnFile, v.Question.Expected, v.Matches)
 }
 
 // Ticked reports whether an operation of the service plan is selected.
@@ -70,18 +70,35 @@ func (p visitPages) showForm(r *ui.Request, v *visits.Visit) error {
 	if v.Mileage == "" {
 		delete(review.Errors, "km")
 	}
+	delete(review.Errors, "role")
 	return p.renderForm(r, http.StatusOK, review)
 }
 
-func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review) (err error) {
+// newFormView gives each rendering its own editor, because the page's base is the stored order at that moment.
+func (p visitPages) newFormView(r *ui.Request, review *visits.Review, action string) (visitFormView, error) {
 	view := visitFormView{
-		Review: review, Heading: i18n.M("visit.title"), Editor: cmp.Or(r.PostForm.Get("editor"), p.Visits.NewEditor()),
-		Payers: visits.Payers, SuggestedWork: visits.SuggestedWork(),
-		PartOrigins: visits.PartOrigins,
-		Facts:       checkInFacts(review, r.Printer.Language),
-		ShowPrices:  r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
+		Review: review, Heading: i18n.M("visit.title"), Editor: p.Visits.NewEditor(), Action: action, Roles: visits.Roles,
+		Facts:      checkInFacts(review, r.Printer.Language),
+		ShowPrices: r.Principal.Can(authz.ViewPrices), EditContact: r.Principal.Can(authz.EditCustomers),
+		Conflicts: describeConflicts(review.Visit, "", action),
 	}
-	if view.OnFile, err = contactOnFile(r, p.Customers, view.VIN); err != nil {
+	recalls, err := p.publishedRecalls(r, review)
+	if err != nil {
+		return view, err
+	}
+	view.Facts = append(view.Facts, recalls...)
+	settings, err := p.Visits.Settings(r.Context(), r.Principal)
+	view.Work = newJobEditor(r, review.Sheet, settings, review.Errors, action, view.Editor)
+	view.Work.Packages = settings.Packages
+	for i, row := range view.Work.Rows {
+		view.Work.Rows[i].Conflicts = describeConflicts(review.Visit, row.ID, action)
+	}
+	return view, err
+}
+
+func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review) error {
+	view, err := p.newFormView(r, review, "/visit/check")
+	if err != nil {
 		return err
 	}
 	view.Separate = r.FormValue("separate") != ""
@@ -90,12 +107,9 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 		return err
 	}
 	if view.Stage != "" {
-		view.Heading = i18n.M("repair.title")
+		view.Heading = orderTitle(visits.Row{Order: view.Order})
 	} else if view.DraftBooking() {
 		view.Heading = i18n.M("visit.book")
-	}
-	for len(view.Lines) < minVisitLines {
-		view.Lines = append(view.Lines, visits.Line{})
 	}
 	if view.Last != nil && view.Mileage == "" {
 		view.Unit = view.Last.Unit
@@ -113,14 +127,16 @@ func (p visitPages) renderForm(r *ui.Request, status int, review *visits.Review)
 	return r.Render(status, page, view)
 }
 
-// contactOnFile returns the plate and customer of a vehicle, if the VIN is valid and the user may see them.
-func contactOnFile(r *ui.Request, directory *customers.Service, typedVIN string) (visits.Contact, error) {
-	vehicle, _ := authz.VehicleID(typedVIN)
-	if vehicle == "" || !r.Principal.Can(authz.ViewCustomers) {
-		return visits.Contact{}, nil
+// publishedRecalls looks up the recalls of a vehicle whose history the garage cannot read until it is checked in.
+func (p visitPages) publishedRecalls(r *ui.Request, review *visits.Review) ([]form.Fact, error) {
+	if review.History != nil || review.Offline || review.Vehicle == "" || review.Reading() != nil {
+		return nil, nil
 	}
-	stored, err := directory.OfVehicle(r.Context(), r.Principal, vehicle)
-	return visits.Contact{Plate: stored.Plate, Name: stored.Customer.Name, Phone: stored.Customer.Phone}, err
+	open, err := p.OpenRecalls.Find(r.Context(), r.Principal, review.Vehicle)
+	if err != nil {
+		return nil, err
+	}
+	return open.Facts(), nil
 }
 
 // checkInFacts lists the facts that staff should know at check-in: any theft, doubts about the mileage, work that is
@@ -153,68 +169,4 @@ func checkInFacts(review *visits.Review, lang i18n.Language) []form.Fact {
 		facts = append(facts, form.Fact{Tone: cmp.Or(due.Tone, "none"), Text: text, Detail: due.Detail})
 	}
 	return facts
-}
-
-// savedVisitView is the data of visit-saved.html.
-type savedVisitView struct {
-	orderView
-	Heading      i18n.Message
-	ProgressForm form.View
-	Pending      bool
-	Refusal      *i18n.Error // nil unless the log refused a record
-	SentFiles    int         // number of unerased files attached to pending or accepted records
-
-	CanInvoice   bool
-	CanOpenCases bool
-	CanCorrect   bool
-	Correction   string // the corrected mileage as typed
-	Errors       form.Errors
-}
-
-// Steps returns the order's progress. A cancelled order has none.
-func (v savedVisitView) Steps() (steps []step) {
-	current := slices.IndexFunc(lanes, func(l lane) bool { return slices.Contains(l.stages, v.Stage) })
-	for i, l := range lanes {
-		if current >= 0 && (l.name != "waiting" || i == current) {
-			steps = append(steps, step{Label: l.label(), Done: i < current, Current: i == current})
-		}
-	}
-	return steps
-}
-
-// Badge returns the order's stage.
-func (v savedVisitView) Badge() ui.Cell { return stageBadge(v.Stage) }
-
-type step struct {
-	Label         i18n.Message
-	Done, Current bool
-}
-
-func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Errors) (err error) {
-	view := savedVisitView{
-		Heading: i18n.M("repair.title"), Pending: v.Outcome.Has(submit.Pending),
-		ProgressForm: progressForm(r, v, problems),
-		CanInvoice:   r.Principal.Can(authz.ManageBilling),
-		CanOpenCases: r.Principal.Can(authz.OpenCases),
-		CanCorrect:   p.Visits.Correctable(v), Correction: r.PostForm.Get("km"), Errors: problems,
-	}
-	if view.orderView, err = p.lookUpOrder(r, v); err != nil {
-		return err
-	}
-	if v.WorkID != 0 {
-		view.Heading = i18n.M("visit.saved")
-	}
-	if view.Pending {
-		view.Heading = i18n.M("visit.saved.pending")
-	}
-	if refusal, ok := errors.AsType[*i18n.Error](v.Outcome.Err()); ok {
-		view.Heading, view.Refusal = i18n.M("visit.saved.refused"), refusal
-	}
-	for _, file := range v.Attachments {
-		if file.State != attachments.Erased && !slices.Contains(v.UnsentFiles(), file) {
-			view.SentFiles++
-		}
-	}
-	page := ui.Page{Template: "visit-saved", Title: view.Heading, Section: "orders", URL: v.Path()}
-	return r.Render(ui.FormStatus(problems), page, view)
 }

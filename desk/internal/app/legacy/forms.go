@@ -11,6 +11,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 func (c *converter) visit(id string, old visit) error {
@@ -20,7 +21,8 @@ func (c *converter) visit(id string, old visit) error {
 	}
 	v.Vehicle, _ = authz.VehicleID(old.VIN) // a draft may have an incomplete VIN
 	for _, l := range old.Lines {
-		v.Lines = append(v.Lines, visits.Line{
+		v.Gross = v.Gross || l.Price != "" // that version had no VAT rates
+		v.Jobs = append(v.Jobs, work.Job{
 			Work: l.Work, Part: l.Part, Price: l.Price, Pay: l.Pay, Campaign: l.Campaign,
 		})
 	}
@@ -31,17 +33,20 @@ func (c *converter) visit(id string, old visit) error {
 	if err != nil {
 		return err
 	}
-	v.State, v.ReadingID, v.Vehicle = visits.Open, reading.ID, reading.Vehicle
+	v.State, v.ReadingID, v.Vehicle, v.Numbered = visits.Open, reading.ID, reading.Vehicle, v.Order
 	v.Odometer, v.Unit, _ = form.ParseMileage(old.KM, old.Unit)
 	if corrected, _, ok := form.ParseMileage(old.Right, v.Unit); ok {
 		v.Corrected = &corrected
 	}
 	if old.Work != nil {
-		work, err := c.record(id+visits.WorkStep, v.Path(), old.Work.Note, submit.Pending)
+		done, err := c.record(id+visits.WorkStep, v.Path(), old.Work.Note, submit.Pending)
 		if err != nil {
 			return err
 		}
-		v.State, v.WorkID = visits.Closed, work.ID
+		v.State, v.WorkID, v.Gross = visits.Closed, done.ID, true
+		if v.Chargeable() {
+			v.BillVersion = v.Revision
+		}
 		// The previous version treated a visit as finished once work was recorded on a later visit of the same
 		// vehicle.
 		err = c.tx.Exec(`UPDATE visits SET state = 'closed' WHERE vehicle = ? AND state = 'open'`, v.Vehicle)

@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
@@ -41,11 +42,11 @@ func (s *Service) prepareClaim(ctx context.Context, r Request, o *opening) (err 
 		return err
 	}
 	o.order = o.visit.Order
-	for _, line := range o.visit.PricedLines() {
+	for _, line := range o.visit.PricedDone() {
 		if line.Pay == "warranty" || line.Pay == "campaign" {
 			o.lines = append(o.lines, initialLine{
-				work: line.Work, parts: line.Part, hours: line.Hours, operation: line.Operation,
-				campaign: line.Campaign, amount: line.Amount(),
+				work: line.Work, parts: line.PartNumbers(), hours: line.Hours, operation: line.Operation,
+				campaign: line.Campaign, amount: line.Net,
 			})
 		}
 	}
@@ -133,7 +134,7 @@ func (o *opening) claimLineFields() (fields []form.Field, rows int) {
 	if o.draft.Has("more") {
 		rows++
 	}
-	rows = min(rows, visits.MaxLines)
+	rows = min(rows, work.MaxJobs)
 	groups := o.componentOptions()
 	for i := range rows {
 		var line initialLine
@@ -282,14 +283,14 @@ func (o *opening) parseClaimLines(in input, rows int) (lines []jcs.Value, amount
 // withLineDetails adds a row's optional parts, hours and operation to a line, and any problems with them to errs.
 func withLineDetails(line jcs.Value, in input, row int, errs form.Errors) jcs.Value {
 	partField, hoursField := indexed("part", row), indexed("hours", row)
-	parts, problem := visits.ParseParts(strings.Join(strings.Fields(in.text(partField)), " "))
+	parts, problem := work.ParseParts(strings.Join(strings.Fields(in.text(partField)), " "))
 	if problem.IsZero() {
 		problem = privacy.CheckIdentifier(in.text(partField))
 	}
 	if !problem.IsZero() {
 		errs[partField] = problem
 	} else if len(parts) > 0 {
-		line = line.With("parts", jcs.Array(parts...))
+		line = line.With("parts", visits.PartsValue(parts))
 	}
 	if hours, ok := scalar.ParseDecimal(in.text(hoursField), 2); ok && hours >= 0 && hours <= maxHours {
 		line = line.With("hours_100", jcs.Number(hours))

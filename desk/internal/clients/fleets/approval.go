@@ -1,47 +1,41 @@
 package fleets
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
-	"github.com/milepost-log/milepost/record"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
-// ApproveWithinLimit approves an estimate on a company's behalf if the total is within the company's limit for
-// automatic approval. It also issues a receipt to the company. It is a hook for visits.Service. A person must always
-// approve an estimate that is in another currency, or that lacks the price of a line that the customer pays for.
+// ApproveWithinLimit approves an estimate on a company's behalf if the order's whole total is within the company's limit
+// for automatic approval. It is a hook for visits.Service. A person must always decide an estimate in another currency,
+// and an order of which a person has declined a part.
 func (s *Service) ApproveWithinLimit(tx *store.Tx, order *visits.Visit) error {
-	if order.Stage != visits.AwaitingApproval || slices.ContainsFunc(order.PricedLines(), isOpenEnded) {
+	if !order.AwaitsAnswer() {
 		return nil
 	}
-	client, err := store.Value[int64](tx, `SELECT coalesce(max(customer), 0) FROM client_vehicles
-		WHERE vin = ? AND owned_from <= ?`, order.Vehicle, order.CreatedAt)
-	if err != nil {
+	client, err := visits.ClientOf(tx, order.ID)
+	decisions, errDecisions := visits.Decisions(tx, order)
+	if err = errors.Join(err, errDecisions); err != nil {
 		return err
 	}
 	settings, err := loadSettings(tx, client)
 	limit, total := settings.ApprovalLimit, order.Bill().Gross
-	if err != nil || limit.IsZero() || total.Currency != limit.Currency || total.Hundredths > limit.Hundredths {
+	declined := slices.ContainsFunc(decisions, func(e visits.Event) bool { return e.Kind == string(work.Declined) })
+	if err != nil || limit.IsZero() || total.Currency != limit.Currency || total.Hundredths > limit.Hundredths || declined {
 		return err
 	}
-	if err := s.Visits.DecideEstimate(tx, order.ID, order.Revision, true); err != nil {
-		return err
-	}
-	event := audit.Event{Action: "fleet.approved", Subject: record.VehicleSubject(order.Vehicle)}
-	id, err := receipts.Record(tx, event, client,
-		receipt.Fact{Name: "order", Value: cmp.Or(order.Order, order.ID)},
-		receipt.Fact{Name: "amount", Value: total.String()},
-		receipt.Fact{Name: "limit", Value: limit.String()},
-	)
+	id, err := s.Visits.DecideEstimate(tx, order.ID, visits.Answer{
+		Estimate: order.EstimateKey(), All: work.Approved, Channel: visits.ByLimit,
+		Facts: []receipt.Fact{{Name: "limit", Value: limit.String()}},
+	}, "fleet.approved")
 	if err != nil {
 		return err
 	}
@@ -50,8 +44,4 @@ func (s *Service) ApproveWithinLimit(tx *store.Tx, order *visits.Visit) error {
 		Message: i18n.M("fleet.approved", "amount", total, "limit", limit),
 		Path:    fmt.Sprintf("/receipts/%d", id), Permission: authz.ViewInvoices,
 	})
-}
-
-func isOpenEnded(line visits.Line) bool {
-	return line.Price == "" && cmp.Or(line.Pay, "customer") == "customer"
 }

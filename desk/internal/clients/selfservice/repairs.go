@@ -1,6 +1,7 @@
 package selfservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -54,7 +55,7 @@ func (s *Service) Activity(ctx context.Context, by authz.Principal, vin, after s
 		}
 	}
 	err = s.DB.View(ctx, func(tx *store.Tx) error {
-		activity.Repairs, err = visits.Orders(tx, vin, from, requiredCustomer(by, history), after)
+		activity.Repairs, err = visits.Orders(tx, vin, from, by.Client, isReadable(history), after)
 		return err
 	})
 	return activity, err
@@ -86,7 +87,7 @@ func (s *Service) OpenRepairs(ctx context.Context, by authz.Principal, after str
 				LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = owned.customer`,
 			Where: `(state = 'open' OR stage IN ('booked', 'ready')) AND stage NOT IN ('', 'collected', 'cancelled')
 				AND owned.customer = ? AND o.created_at >= owned_from AND coalesce(v.owner_changed_at, 0) <= owned.since
-				AND (observed > 0 OR owned.customer IN (o.customer, booked_by))`, // see requiredCustomer
+				AND ` + visits.OfClientSQL("owned.customer", "observed > 0"),
 			Args: []any{by.Client}, Key: []string{"(stage <> 'awaiting_approval')", "o.id"},
 			After: after, Limit: openRepairsPerPage,
 		})
@@ -107,6 +108,7 @@ func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (
 		Name: "book", Title: i18n.M("portal.book"), Submit: i18n.M("portal.book"), Footnote: i18n.M("portal.book.effect"),
 		Fields: []form.Field{
 			{Name: "day", Kind: form.Date, Label: i18n.M("portal.book.day"), Required: true},
+			{Name: "time", Kind: form.Time, Label: i18n.M("portal.book.time")},
 			{Name: "request", Kind: form.TextArea, Label: i18n.M("portal.book.request")},
 		},
 	}
@@ -114,7 +116,7 @@ func (s *Service) Booking(ctx context.Context, by authz.Principal, vin string) (
 		field := posted.Values.Get
 		booking := visits.Booking{
 			ID: field("id"), Client: by.Client, Vehicle: vin, Request: field("request"),
-			Day: scalar.NormaliseDay(field("day")),
+			Account: by.Account, Day: scalar.NormaliseDay(field("day")), Time: visits.NormaliseTime(field("time")),
 		}
 		return Result{Path: RepairPath(booking.ID)}, s.DB.Update(ctx, func(tx *store.Tx) error {
 			return s.book(tx, by, booking, vehicles.OwnedFrom(by, history))
@@ -158,64 +160,69 @@ func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*v
 	case err != nil:
 		return nil, err
 	}
-	required := requiredCustomer(by, history)
-	if required != 0 && required != order.Customer && required != order.BookedBy {
-		return nil, store.ErrNotFound
+	own, err := store.Read(ctx, s.DB, func(tx *store.Tx) (bool, error) {
+		return store.Value[bool](tx, `SELECT `+visits.OfClientSQL("?2", "?3")+` FROM visits o WHERE id = ?1`,
+			id, by.Client, isReadable(history))
+	})
+	if err != nil || !own {
+		return nil, cmp.Or(err, store.ErrNotFound)
 	}
 	return order, nil
 }
 
-// Decide approves or declines an estimate. The revision of the order identifies the version of the estimate that the
-// user saw.
-func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, revision int64, approve bool) error {
+// Decisions returns what the customer has decided about an order from Repair, newest first.
+func (s *Service) Decisions(ctx context.Context, order *visits.Visit) ([]visits.Event, error) {
+	return store.Read(ctx, s.DB, func(tx *store.Tx) ([]visits.Event, error) { return visits.Decisions(tx, order) })
+}
+
+// Decide approves or declines the jobs of an estimate. A user's approval limit applies to the order's whole total.
+func (s *Service) Decide(ctx context.Context, by authz.Principal, id string, answer visits.Answer) error {
 	if err := by.Require(authz.RequestService); err != nil {
 		return err
 	}
 	if _, err := s.Repair(ctx, by, id); err != nil {
 		return err
 	}
+	answer.Account, answer.Channel = by.Account, visits.InPortal
 	return s.DB.Update(ctx, func(tx *store.Tx) error {
 		order, err := visits.Find(tx, id)
 		if err != nil {
 			return err
 		}
-		if err := by.CheckApproval(order.Bill().Gross, true); err != nil && approve {
-			return err
+		action := "portal.estimate_declined"
+		if answer.Approves(order) {
+			action, err = "portal.estimate_approved", by.CheckApproval(answer.Outcome(order).Gross, true)
 		}
-		switch err := s.Visits.DecideEstimate(tx, id, revision, approve); {
-		case err != nil, order.Stage != visits.AwaitingApproval:
-			// If the order no longer awaits approval, this is a repeated request.
-			return err
-		case approve:
-			return recordEvent(tx, by, "portal.estimate_approved", order.Vehicle)
+		if err == nil {
+			_, err = s.Visits.DecideEstimate(tx, id, answer, action)
 		}
-		return recordEvent(tx, by, "portal.estimate_declined", order.Vehicle)
+		return err
 	})
 }
 
 // NotifyProgress tells a vehicle's client about a repair order's stage and date. It is a hook for visits.Service.
 func (s *Service) NotifyProgress(tx *store.Tx, order *visits.Visit) error {
-	customer, err := store.Value[int64](tx,
-		`SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ? AND owned_from <= ?
-			AND (observed > 0 OR customer IN (?, ?))), 0)`, // see requiredCustomer
-		order.Vehicle, order.CreatedAt, order.Customer, order.BookedBy)
+	customer, err := visits.ClientOf(tx, order.ID)
 	if err != nil {
 		return err
 	}
 	message := DescribeProgress(order.Progress)
 	return s.Notify.Post(tx, notify.Event{
 		Client: customer, Vehicle: order.Vehicle, Kind: notify.Repair, Topic: order.ID,
-		State: string(order.Stage) + " " + order.Expected, Message: message, Path: RepairPath(order.ID),
+		State: string(order.Stage) + " " + order.Expected + order.Time, Message: message, Path: RepairPath(order.ID),
 	})
 }
 
 // DescribeProgress returns a message that tells the customer how far a repair order has progressed.
 func DescribeProgress(progress visits.Progress) i18n.Message {
-	day := i18n.Day(progress.Expected)
+	day := i18n.Value(i18n.Day(progress.Expected))
+	if progress.Time != "" {
+		day = i18n.M("repair.day_and_time", "day", day, "time", progress.Time)
+	}
 	message := i18n.M("portal.repair."+string(progress.Stage), "day", day)
 	switch progress.Stage {
 	case visits.Diagnosing, visits.AwaitingApproval, visits.AwaitingParts, visits.InProgress:
-		if day != "" {
+		if progress.Expected != "" {
 			return i18n.M("portal.repair.expected", "progress", message, "day", day)
 		}
 	}
@@ -232,9 +239,9 @@ func Appointments(tx *store.Tx, customer int64) ([]reminders.Entry, error) {
 		}
 		return entry, err
 	}
-	return store.All(tx, scan, `SELECT vin, id, expected, stage FROM client_vehicles AS owned JOIN visits ON vehicle = vin
+	return store.All(tx, scan, `SELECT vin, id, expected, stage FROM client_vehicles AS owned JOIN visits AS o ON vehicle = vin
 		WHERE owned.customer = ? AND created_at >= owned_from AND expected <> '' AND stage NOT IN ('', ?, ?)
-			AND (observed > 0 OR owned.customer IN (visits.customer, booked_by))`, // see requiredCustomer
+			AND `+visits.OfClientSQL("owned.customer", "observed > 0"),
 		customer, visits.Collected, visits.Cancelled)
 }
 

@@ -44,15 +44,8 @@ func (s *Service) history(
 	return history, err
 }
 
-// requiredCustomer restricts the repair orders that the user may see. It returns the customer in whose name an order
-// must be, or 0 for no restriction. The restriction applies if the history cannot be read. The vehicle may then have
-// been sold, and an order in another name may belong to the new owner.
-func requiredCustomer(by authz.Principal, history *readmodel.History) int64 {
-	if len(history.Results) == 0 {
-		return by.Client
-	}
-	return 0
-}
+// isReadable reports whether the desk can read a history. Otherwise the vehicle may have been sold unnoticed.
+func isReadable(history *readmodel.History) bool { return len(history.Results) > 0 }
 
 // today returns the current date in the host member's time zone, in the form 2026-01-02.
 func (s *Service) today(ctx context.Context) string {

@@ -11,7 +11,7 @@ import (
 // Erase deletes a file or amount after the log has reported its erasure. It also deletes any copies of the file that
 // belong to drafts or to rejected records. A marker remains, so that pages can state that the item was erased.
 // Unknown items are ignored.
-func Erase(tx *store.Tx, leaf, digest string) error {
+func (s *Service) Erase(tx *store.Tx, leaf, digest string) error {
 	// Clear the fingerprint too: it is a hash of the form's input, so it could be used to guess a short amount.
 	known, err := tx.ExecCount(`UPDATE submissions SET fingerprint = ''
 		WHERE form_id IN (SELECT form_id FROM records WHERE leaf = ?)`, leaf)
@@ -21,8 +21,12 @@ func Erase(tx *store.Tx, leaf, digest string) error {
 	tx.Purge()
 	file, err := byDigest(tx, leaf, digest)
 	if errors.Is(err, store.ErrNotFound) {
-		return tx.Exec(`UPDATE amounts SET state = 'erased', value = '', commitment_key = NULL
+		err := tx.Exec(`UPDATE amounts SET state = 'erased', value = '', commitment_key = NULL
 			WHERE leaf = ? AND digest = ?`, leaf, digest)
+		for _, hook := range s.OnAmountErased {
+			err = errors.Join(err, hook(tx, leaf))
+		}
+		return err
 	}
 	if err != nil {
 		return err

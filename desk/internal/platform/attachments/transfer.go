@@ -32,6 +32,9 @@ var (
 
 // Service transfers content between the desk and the nodes.
 type Service struct {
+	// OnAmountErased lets features erase the figures behind an amount of the record with the given leaf hash.
+	OnAmountErased []func(tx *store.Tx, leaf string) error
+
 	db    *store.DB
 	log   *logclient.Client
 	queue *jobs.Queue
@@ -117,7 +120,7 @@ func (s *Service) put(ctx context.Context, leaf, digest string, key record.Commi
 	case err == nil:
 		return s.db.Update(ctx, func(tx *store.Tx) error { return markUploaded(tx, leaf, digest) })
 	case fault.Code(err) == "document_erased":
-		return s.db.Update(ctx, func(tx *store.Tx) error { return Erase(tx, leaf, digest) })
+		return s.db.Update(ctx, func(tx *store.Tx) error { return s.Erase(tx, leaf, digest) })
 	case logclient.IsUnavailable(err), fault.Code(err) == "not_allowed":
 		// Retry "not_allowed" like an outage, because the log may enable document storage later.
 		return jobs.Unavailable(err)

@@ -65,6 +65,7 @@ const (
 	Money      Kind = "money"
 	Mileage    Kind = "mileage"
 	Date       Kind = "date"
+	Time       Kind = "time"
 	Radio      Kind = "radio"
 	Checkboxes Kind = "checkbox"
 	Select     Kind = "select"

@@ -54,7 +54,7 @@ func (db *DB) migrateWith(ctx context.Context, files fs.FS) error {
 		return nil
 	}
 	for _, source := range provider.ListSources() {
-		if source.Version <= current {
+		if source.Version <= current || db.cfg.Schema > 0 && source.Version > db.cfg.Schema {
 			continue
 		}
 		stop := func() {}

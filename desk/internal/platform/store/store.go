@@ -49,6 +49,9 @@ type Config struct {
 
 	// Disposable commits without waiting for the disk, so a power cut can destroy the database. Only the demo sets it.
 	Disposable bool
+
+	// Schema stops the migrations at that version, so that a test can add an earlier release's rows. 0 means the latest.
+	Schema int64
 }
 
 // DB is an open database. It is safe for concurrent use.

@@ -87,6 +87,11 @@ func AcceptedFor(tx *store.Tx, vehicle string) ([]Record, error) {
 		selectRecords+` WHERE r.vehicle = ? AND r.state = 'accepted' AND r.log_index IS NOT NULL ORDER BY r.id`, vehicle)
 }
 
+// SignedFor is like AcceptedFor, but includes pending records and those without a log index.
+func SignedFor(tx *store.Tx, vehicle string) ([]Record, error) {
+	return store.All(tx, scan, selectRecords+` WHERE r.vehicle = ? AND r.state <> 'refused' ORDER BY r.id`, vehicle)
+}
+
 // Count returns the number of pending or refused records.
 func Count(tx *store.Tx, state State) (int, error) {
 	return store.Value[int](tx, `SELECT count(*) FROM records r WHERE `+inState, state)

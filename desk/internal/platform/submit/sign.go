@@ -146,6 +146,12 @@ func (w *Writer) attach(text, id string, entry Entry) (_ string, files []attachm
 // commitAmounts computes a commitment for each amount, adds it to the record's body, and returns the openings. The
 // second result repeats those that belong in the envelope instead.
 func (e *Entry) commitAmounts(recordID string) (openings, outside []record.Opening) {
+	if e.Type == rectype.CorrectionAmended { // the amounts belong to the amended body
+		amended := Entry{Body: e.Body.Get("replacement"), Amounts: e.Amounts}
+		openings, outside = amended.commitAmounts(recordID)
+		e.Body = e.Body.With("replacement", amended.Body)
+		return openings, outside
+	}
 	for _, amount := range e.Amounts {
 		var key record.CommitmentKey
 		rand.Read(key[:])

@@ -183,6 +183,13 @@ func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact)
 		latest.Name, latest.Phone = contact.Name, contact.Phone
 		return latest.ID, update(tx, by, latest)
 	}
+	return Resolve(tx, by, contact)
+}
+
+// Resolve returns the customer with the given name and phone number, and adds that customer if there is none. The
+// caller checks the permission and validates the details.
+func Resolve(tx *store.Tx, by authz.Principal, contact Contact) (int64, error) {
+	contact = contact.tidy()
 	candidates, err := find(tx, contact.Phone, "")
 	if err != nil {
 		return 0, err
@@ -194,6 +201,25 @@ func resolve(tx *store.Tx, by authz.Principal, latest Customer, contact Contact)
 		}
 	}
 	return insert(tx, by, "", contact)
+}
+
+// Correct replaces a customer's name and, if one is given, phone number. The caller checks the permission and validates
+// the details.
+func Correct(tx *store.Tx, by authz.Principal, customer Customer, contact Contact) error {
+	contact = contact.tidy()
+	customer.Name, customer.Phone = contact.Name, cmp.Or(contact.Phone, customer.Phone)
+	return update(tx, by, customer)
+}
+
+// Resembling returns the first customers that match a phone number or else a name. The caller checks the permission.
+func Resembling(tx *store.Tx, name, phone string) ([]Customer, error) {
+	if form.IsPhone(phone) {
+		if page, err := findCurrent(tx, phone, ""); err != nil || len(page.Items) > 0 {
+			return page.Items, err
+		}
+	}
+	page, err := findCurrent(tx, name, "")
+	return page.Items, err
 }
 
 // change stores a registration and records an audit event. It does nothing if the registration is unchanged.

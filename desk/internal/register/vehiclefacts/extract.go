@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/internal/effective"
 	"github.com/milepost-log/milepost/internal/forecast"
 	"github.com/milepost-log/milepost/internal/recbody"
 	"github.com/milepost-log/milepost/internal/rectype"
@@ -47,7 +48,7 @@ func extract(h *readmodel.History) (*Facts, []priceSlot) {
 		case e.Record.Type == rectype.VehicleCreated:
 			f.describe(e.Record.Body)
 		case e.Record.Type == rectype.ServiceVisit:
-			slots = append(slots, f.addVisit(e)...)
+			slots = append(slots, f.addVisit(e, h.Meaning.Effective)...)
 		}
 	}
 	slices.SortStableFunc(f.Visits, func(a, b Visit) int { return a.At.Compare(b.At) })
@@ -83,7 +84,7 @@ func (f *Facts) describe(created jcs.Value) {
 	}
 }
 
-func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
+func (f *Facts) addVisit(e judge.Entry, history *effective.History) (slots []priceSlot) {
 	r, logged, lines := e.Record, time.UnixMilli(e.Time), recbody.LinesOf(e.Record.Body)
 	visit := Visit{
 		At: r.EventTime.UTC(), Workshop: r.Author, Lines: make([]Line, len(lines)),
@@ -94,7 +95,8 @@ func (f *Facts) addVisit(e judge.Entry) (slots []priceSlot) {
 		visit.Lines[i] = Line{Work: line.WorkType, Unpriced: line.Pay == "customer"}
 		if visit.Lines[i].Unpriced && line.Cost != "" && !visit.FormerOwner {
 			slots = append(slots, priceSlot{
-				line: &visit.Lines[i], recordID: r.ID, commitment: line.Cost, logged: logged,
+				line: &visit.Lines[i], recordID: history.Committer(e.Hash, r, line.Cost).ID, commitment: line.Cost,
+				logged: lastLogged(history.Entry(e.Hash), logged),
 			})
 		}
 	}
@@ -133,4 +135,12 @@ func (f *Facts) addClaims(h *readmodel.History, host string) {
 		}
 		f.Claims = append(f.Claims, claim)
 	}
+}
+
+// lastLogged returns the log time of an entry's latest correction, or else the given time.
+func lastLogged(entry *effective.Entry, logged time.Time) time.Time {
+	if entry == nil || len(entry.Corrections) == 0 {
+		return logged
+	}
+	return time.UnixMilli(entry.Corrections[len(entry.Corrections)-1].Time)
 }

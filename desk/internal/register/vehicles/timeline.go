@@ -194,14 +194,16 @@ func addCosts(tx *store.Tx, history *readmodel.History, events []Event) error {
 			if r = history.Meaning.Effective.Version(verify.Hex(r.Hash), r); r == nil || !r.Body.Has("lines") {
 				continue
 			}
-			more, err := attachments.Amounts(tx, verify.Hex(r.Hash))
-			if err != nil {
-				return err
-			}
-			for _, amount := range more {
-				if slices.ContainsFunc(recbody.LinesOf(r.Body), func(l recbody.Line) bool { return l.Cost == amount.Commitment }) {
-					amounts = append(amounts, amount)
+			for _, line := range recbody.LinesOf(r.Body) {
+				if line.Cost == "" {
+					continue
 				}
+				committer := history.Meaning.Effective.Committer(verify.Hex(r.Hash), r, line.Cost)
+				stated, err := attachments.Amounts(tx, verify.Hex(committer.Hash))
+				if err != nil {
+					return err
+				}
+				amounts = append(amounts, slices.DeleteFunc(stated, func(a attachments.Amount) bool { return a.Commitment != line.Cost })...)
 			}
 		}
 		events[i].Cost, events[i].CostErased = total(amounts)

@@ -314,8 +314,10 @@ func TestTheNextOwnerDoesNotPayForAnEarlierRepair(t *testing.T) {
 		)
 	})
 	for sinceSale, payer := range map[time.Duration]int64{-time.Hour: 0, time.Hour: 2} {
-		repair, err := f.PreviewRepair(t.Context(), admin, &visits.Visit{Vehicle: "V", CreatedAt: f.now.Add(sinceSale)})
+		order := &visits.Visit{ID: sinceSale.String(), State: visits.Closed, Vehicle: "V", CreatedAt: f.now.Add(sinceSale)}
+		storetest.Update(t, f.DB, func(tx *store.Tx) error { return visits.Put(tx, order) })
+		repair, err := f.PreviewRepair(t.Context(), admin, order.ID)
 		f.must(err)
-		want(t, "the payer", repair.Customer, payer)
+		want(t, "the payer", repair.Account.Customer, payer)
 	}
 }

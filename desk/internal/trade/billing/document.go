@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -22,10 +24,33 @@ type Line struct {
 	Quantity    int64  `json:"quantity"`
 	Unit        string `json:"unit,omitempty"` // UN/ECE code; empty for pieces
 	UnitPrice   int64  `json:"unit_price"`     // hundredths, without VAT; negative for a discount
+
+	// Measure is a quantity that is not whole, in hundredths. Quantity is then 1, and the line is credited as a whole.
+	Measure int64  `json:"measure,omitempty"`
+	Rate    *int64 `json:"rate,omitempty"` // replaces the document's VAT rate
 }
 
+// Count returns the supplied quantity.
+func (l Line) Count() i18n.Hundredths { return i18n.Hundredths(l.Quantity * cmp.Or(l.Measure, 100)) }
+
 // Total returns the line's value without VAT.
-func (l Line) Total() int64 { return l.Quantity * l.UnitPrice }
+func (l Line) Total() int64 {
+	if l.Measure == 0 {
+		return l.Quantity * l.UnitPrice
+	}
+	return l.Quantity * divide(l.Measure*l.UnitPrice, 100)
+}
+
+// Title describes what was supplied.
+func (l Line) Title() i18n.Message {
+	if l.Unit == work.Hour && l.Item == "" {
+		return i18n.M("billing.labour", "work", l.Description)
+	}
+	return i18n.Raw(tidy(l.Item + " " + l.Description))
+}
+
+// Supplied returns the quantity with its unit.
+func (l Line) Supplied() i18n.Message { return work.Measured(l.Count(), l.Unit) }
 
 // Content is the part of a document that cannot change after issue. Dates have the form YYYY-MM-DD.
 type Content struct {
@@ -34,6 +59,11 @@ type Content struct {
 	Delivered string `json:"delivered"`
 	Reference string `json:"reference,omitempty"` // order number
 	Note      string `json:"note,omitempty"`      // the repaired vehicle, or the reason for a credit note
+
+	// A repair invoice states the vehicle's plate and its mileage on arrival.
+	Plate   string `json:"plate,omitempty"`
+	Mileage int64  `json:"mileage,omitempty"`
+	Unit    string `json:"mileage_unit,omitempty"`
 
 	Seller Seller    `json:"seller"`
 	Buyer  ubl.Party `json:"buyer"`
@@ -51,6 +81,30 @@ type Content struct {
 
 // Total returns the amount payable or credited.
 func (c Content) Total() scalar.Amount { return c.Seller.Amount(c.Net + c.VAT + c.Rounding) }
+
+// rateOf returns a line's VAT rate.
+func (c Content) rateOf(line Line) int64 { return *cmp.Or(line.Rate, &c.Rate) }
+
+// taxes returns the VAT for each rate of the lines. Each is rounded once.
+func (c Content) taxes() (taxes []ubl.Tax) {
+	for _, line := range c.Lines {
+		i := slices.IndexFunc(taxes, func(t ubl.Tax) bool { return t.Rate == c.rateOf(line) })
+		if i < 0 {
+			i, taxes = len(taxes), append(taxes, ubl.Tax{Rate: c.rateOf(line)})
+		}
+		taxes[i].Net += line.Total()
+		taxes[i].VAT = vatOn(taxes[i].Net, taxes[i].Rate)
+	}
+	return taxes
+}
+
+// addUp sets the totals from the lines.
+func (c *Content) addUp() {
+	c.Net, c.VAT = 0, 0
+	for _, tax := range c.taxes() {
+		c.Net, c.VAT = c.Net+tax.Net, c.VAT+tax.VAT
+	}
+}
 
 // Document is an invoice or a credit note.
 type Document struct {
@@ -81,6 +135,14 @@ func (d Document) Title() i18n.Message {
 
 // Path returns the URL path of the document's page, on the staff site and the portal.
 func (d Document) Path() string { return fmt.Sprintf("/invoices/%d", d.ID) }
+
+// RepairOrder returns the ID of the invoiced repair order, or "".
+func (d Document) RepairOrder() string {
+	if id, ok := strings.CutPrefix(d.Source, repairSource); ok {
+		return id
+	}
+	return ""
+}
 
 // Overdue reports whether the due date has passed without full payment.
 func (d Document) Overdue(now time.Time) bool {
@@ -215,9 +277,9 @@ func (s *Service) list(ctx context.Context, query store.Query) (store.Page[Docum
 func (d Document) UBL() []byte {
 	out := ubl.Invoice{
 		ID: d.Number, Date: d.Date, Due: d.Due, Delivered: d.Delivered, Credits: d.CreditedNumber,
-		Reference: d.Reference, Note: strings.TrimSpace(d.Note + "\n" + d.Seller.Footer),
+		Reference: d.Reference, Note: strings.TrimSpace(strings.TrimSpace(d.Note+" "+d.vehicle().String()) + "\n" + d.Seller.Footer),
 		Seller: d.Seller.Party, Buyer: d.Buyer, IBAN: d.Seller.IBAN, Currency: d.Seller.Currency,
-		Category: d.Category, Rate: d.Rate, Net: d.Net, VAT: d.VAT, Rounding: d.Rounding,
+		Category: d.Category, Taxes: d.taxes(), Net: d.Net, VAT: d.VAT, Rounding: d.Rounding,
 	}
 	if d.Kind() == CreditKind {
 		out.Terms = i18n.M("billing.credited").String()
@@ -225,6 +287,7 @@ func (d Document) UBL() []byte {
 	for _, line := range d.Lines {
 		out.Lines = append(out.Lines, ubl.Line{
 			Item: line.Item, Name: line.Description, Quantity: line.Quantity, Unit: line.Unit, UnitPrice: line.UnitPrice,
+			Measure: line.Measure, Total: line.Total(), Rate: d.rateOf(line),
 		})
 	}
 	return out.XML()
@@ -243,7 +306,7 @@ func (d Document) facts() []receipt.Fact {
 	for i, line := range d.Lines {
 		goods, price := tidy(line.Item+" "+line.Description), d.Seller.Amount(line.UnitPrice)
 		facts = append(facts, receipt.Fact{
-			Name: fmt.Sprintf("line %d", i+1), Value: fmt.Sprintf("%d x %s at %s", line.Quantity, goods, price),
+			Name: fmt.Sprintf("line %d", i+1), Value: fmt.Sprintf("%s x %s at %s", work.FormatQuantity(int64(line.Count())), goods, price),
 		})
 	}
 	return append(facts,

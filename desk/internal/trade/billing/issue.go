@@ -20,6 +20,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // Draft describes an invoice to be issued.
@@ -32,8 +35,10 @@ type Draft struct {
 	Delivered time.Time // defaults to now
 	Currency  string
 	Lines     []Line
-	Gross     bool  // the prices include any VAT
-	Rate      int64 // replaces the seller's standard VAT rate; optional
+	Gross     bool // the prices include any VAT
+
+	Plate   string          // optional
+	Mileage scalar.Distance // optional
 }
 
 // Issue issues an invoice on behalf of the actor and deducts its value from the amount reserved for draft.Source.
@@ -82,23 +87,29 @@ func prepare(tx *store.Tx, draft Draft) (Document, error) {
 	if draft.Currency != a.Seller.Currency {
 		return Document{}, refusal(i18n.M("billing.wrong_currency", "currency", a.Seller.Currency))
 	}
-	a.Seller.Rate = cmp.Or(draft.Rate, a.Seller.Rate)
 	today := a.Seller.localTime(tx.Now())
 	d := Document{Customer: draft.Customer, Source: draft.Source, Content: Content{
 		Date:      today.Format(time.DateOnly),
 		Due:       today.AddDate(0, 0, int(a.Terms.PaymentDays)).Format(time.DateOnly),
 		Delivered: a.Seller.localTime(cmp.Or(draft.Delivered, today)).Format(time.DateOnly),
 		Reference: tidy(draft.Reference), Note: tidy(draft.Note),
+		Plate: draft.Plate, Mileage: draft.Mileage.Value, Unit: draft.Mileage.Unit,
 		Seller: a.Seller, Buyer: a.Terms.Party, Category: a.Terms.Category, Rate: a.rate(),
 	}}
+	if first := draft.Lines[0].Rate; first != nil && d.Category == ubl.StandardRate {
+		d.Rate = *first
+	}
 	for _, line := range draft.Lines {
 		line.Item, line.Description = tidy(line.Item), tidy(line.Description)
-		if draft.Gross {
-			line.UnitPrice = withoutVAT(line.UnitPrice, d.Rate)
+		if d.Category != ubl.StandardRate || d.rateOf(line) == d.Rate {
+			line.Rate = nil
 		}
-		d.Lines, d.Net = append(d.Lines, line), d.Net+line.Total()
+		if draft.Gross {
+			line.UnitPrice = withoutVAT(line.UnitPrice, d.rateOf(line))
+		}
+		d.Lines = append(d.Lines, line)
 	}
-	d.VAT = vatOn(d.Net, d.Rate)
+	d.addUp()
 	if draft.Gross {
 		d.Rounding = agreed - d.Net - d.VAT
 	}
@@ -135,7 +146,10 @@ func (s *Service) Credit(tx *store.Tx, actor int64, draft CreditDraft) (Document
 	if err := s.insert(tx, &d, key, "CN", audit.Event{Account: actor, Action: "invoice.credited"}); err != nil {
 		return Document{}, err
 	}
-	return d, s.post(tx, d.entry(-d.Total().Hundredths), invoice.Document)
+	if invoice.CreditNotes = append(invoice.CreditNotes, d); d.RepairOrder() != "" {
+		err = visits.MarkCredited(tx, d.RepairOrder(), actor, d.Number, len(invoice.Creditable()) == 0)
+	}
+	return d, errors.Join(err, s.post(tx, d.entry(-d.Total().Hundredths), invoice.Document))
 }
 
 // CreditByHand is like Credit but acts for a member of staff and enforces that user's approval limit. The
@@ -179,10 +193,10 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 			note.Lines = append(note.Lines, line)
 		}
 	}
-	if note.Net, err = sumLines(note.Lines); err != nil {
+	if _, err = sumLines(note.Lines); err != nil {
 		return note, err
 	}
-	note.VAT = vatOn(note.Net, note.Rate)
+	note.addUp()
 
 	netLeft, totalLeft := d.Net, d.Total().Hundredths
 	for _, earlier := range d.CreditNotes {

@@ -18,9 +18,13 @@ type Figure struct {
 
 // Totals returns the summary shown below the document's lines, such as the net amount, VAT and total.
 func (d Document) Totals() []Figure {
-	figures := []Figure{
-		{i18n.M("billing.net"), d.Seller.Amount(d.Net)},
-		{i18n.M("billing.vat", "rate", i18n.Hundredths(d.Rate)), d.Seller.Amount(d.VAT)},
+	figures, taxes := []Figure{{i18n.M("billing.net"), d.Seller.Amount(d.Net)}}, d.taxes()
+	for _, tax := range taxes {
+		label := i18n.M("billing.vat", "rate", i18n.Hundredths(tax.Rate))
+		if len(taxes) > 1 {
+			label = i18n.M("billing.vat_on", "rate", i18n.Hundredths(tax.Rate), "amount", d.Seller.Amount(tax.Net))
+		}
+		figures = append(figures, Figure{label, d.Seller.Amount(tax.VAT)})
 	}
 	if d.Rounding != 0 {
 		figures = append(figures, Figure{i18n.M("billing.rounding"), d.Seller.Amount(d.Rounding)})
@@ -34,7 +38,7 @@ func (d Document) Notes() []i18n.Message {
 	if d.Reference != "" {
 		notes = append(notes, i18n.M("billing.order", "reference", d.Reference))
 	}
-	notes = append(notes, i18n.Raw(d.Note))
+	notes = append(notes, i18n.Join(i18n.Raw(d.Note), d.vehicle()))
 	if d.Category != ubl.StandardRate {
 		notes = append(notes, CategoryLabel(d.Category))
 	}
@@ -47,6 +51,22 @@ func (d Document) Notes() []i18n.Message {
 		notes = append(notes, i18n.M("billing.pay_by", "due", i18n.Day(d.Due)))
 	}
 	return slices.DeleteFunc(append(notes, i18n.Raw(d.Seller.Footer)), i18n.Message.IsZero)
+}
+
+// vehicle returns the plate and mileage of a repair invoice.
+func (d Document) vehicle() i18n.Message {
+	if d.Unit == "" {
+		return i18n.Raw(d.Plate)
+	}
+	return i18n.Join(i18n.Raw(d.Plate), i18n.Distance(d.Mileage, d.Unit))
+}
+
+// RateNote names a line's VAT rate if the document has several.
+func (d Document) RateNote(line Line) i18n.Message {
+	if len(d.taxes()) < 2 {
+		return i18n.Message{}
+	}
+	return i18n.M("billing.vat", "rate", i18n.Hundredths(d.rateOf(line)))
 }
 
 // CategoryLabel describes a VAT treatment.
@@ -65,8 +85,12 @@ func (d Document) PDF(p *i18n.Printer) ([]byte, error) {
 		p.T("billing.amount_in", "currency", d.Seller.Currency),
 	}}
 	for _, line := range d.Lines {
+		quantity := export.Int(line.Quantity)
+		if line.Measure != 0 || line.Unit != "" && d.RepairOrder() != "" {
+			quantity = export.Text(p.Text(line.Supplied()))
+		}
 		lines.Rows = append(lines.Rows, []export.Cell{
-			export.Text(tidy(line.Item + " " + line.Description)), export.Int(line.Quantity),
+			export.Text(p.Text(i18n.Join(line.Title(), d.RateNote(line)))), quantity,
 			export.Hundredths(line.UnitPrice), export.Hundredths(line.Total()),
 		})
 	}

@@ -92,7 +92,7 @@ func scanListed(row store.Row) (Document, error) {
 
 func (d Document) redacted() Document {
 	if d.RestrictedUntil != "" {
-		d.Buyer, d.Note, d.Reference = ubl.Party{}, "", ""
+		d.Buyer, d.Note, d.Reference, d.Plate, d.Mileage, d.Unit = ubl.Party{}, "", "", "", 0, ""
 	}
 	return d
 }

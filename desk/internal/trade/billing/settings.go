@@ -76,6 +76,12 @@ func loadSeller(tx *store.Tx) (seller Seller, err error) {
 	return seller, err
 }
 
+// StandardRate returns the seller's standard VAT rate, or 0 until it is set.
+func StandardRate(tx *store.Tx) (int64, error) {
+	seller, err := loadSeller(tx)
+	return seller.Rate, err
+}
+
 // Seller returns the invoicing details of the member that hosts the desk.
 func (s *Service) Seller(ctx context.Context, by authz.Principal) (Seller, error) {
 	if err := by.Require(authz.ManageBilling); err != nil {

@@ -265,10 +265,12 @@ func (op operation) fit(o *Order) (moved bool, err error) {
 		if !own { // the vehicle has been sold since the parts were delivered
 			continue
 		}
-		part := visits.DeliveredPart{Number: l.Number, Description: l.Name, Quantity100: l.ToFit * 100}
+		part := visits.DeliveredPart{
+			StockPart: stockPart(l.Number, l.Name, l.Unit), Quantity100: l.ToFit * 100, Warranty: o.Warranty,
+		}
 		if o.Client == 0 && !o.Warranty {
 			// Set a price only for the workshop's own orders. A client has already been invoiced for the shipment.
-			part.Price = o.Amount(l.ToFit * l.Price)
+			part.Price = o.Amount(l.Price)
 		}
 		fitted, err := op.Fit(op.tx, l.VIN, part)
 		if err != nil {

@@ -53,7 +53,19 @@ type Result struct {
 // Search returns a page of parts at the user's prices. Unless the parts are sorted, a part whose number equals the
 // text comes first.
 func (s *Service) Search(ctx context.Context, by authz.Principal, q Query) (Result, error) {
-	return Read(ctx, s.cfg.DB, by, ViewParts, func(tx *store.Tx) (page Result, err error) {
+	return s.search(ctx, by, ViewParts, q)
+}
+
+// Suggest returns the first parts that match a text, for a repair order. The caller must hide their prices from users
+// who may not see them.
+func (s *Service) Suggest(ctx context.Context, by authz.Principal, text string) ([]Offer, error) {
+	const shown = 10
+	page, err := s.search(ctx, by, authz.EnterVisits, Query{Text: text})
+	return page.Items[:min(len(page.Items), shown)], err
+}
+
+func (s *Service) search(ctx context.Context, by authz.Principal, permission authz.Permission, q Query) (Result, error) {
+	return Read(ctx, s.cfg.DB, by, permission, func(tx *store.Tx) (page Result, err error) {
 		if !form.IsText(q.Text, maxName) {
 			return page, form.Errors{"q": i18n.M("parts.error.text", "limit", maxName)}
 		}

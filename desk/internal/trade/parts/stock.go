@@ -48,6 +48,7 @@ const (
 	Released MovementKind = "released"
 	Shipped  MovementKind = "shipped"
 	Returned MovementKind = "returned"
+	Fitted   MovementKind = "fitted" // in the workshop
 )
 
 // Movement is a change to the stock of one part in one warehouse.

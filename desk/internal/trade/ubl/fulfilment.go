@@ -16,6 +16,10 @@ type Line struct {
 	UnitPrice   int64  // without VAT
 	Promised    string // day of delivery, in an order response
 	Outstanding int64  // quantity still to be shipped, in a despatch advice
+
+	// In an invoice, Measure is an optional factor of Quantity in hundredths. Total is then the line's rounded value.
+	Measure, Total int64
+	Rate           int64 // VAT rate in hundredths of a per cent, in an invoice
 }
 
 func (l Line) id(index int) string { return cmp.Or(l.ID, strconv.Itoa(index+1)) }

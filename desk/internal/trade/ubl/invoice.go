@@ -1,5 +1,7 @@
 package ubl
 
+import "cmp"
+
 // VATCategory is a VAT treatment from code list UNCL 5305.
 type VATCategory string
 
@@ -15,7 +17,16 @@ var exemptionCodes = map[VATCategory]string{
 	IntraCommunity: "VATEX-EU-IC", ReverseCharge: "VATEX-EU-AE", Export: "VATEX-EU-G",
 }
 
-// Invoice is an invoice or credit note with a single VAT rate.
+// zeroRated replaces StandardRate for a line without VAT.
+const zeroRated VATCategory = "Z"
+
+// Tax is the VAT at one rate.
+type Tax struct {
+	Rate     int64 // hundredths of a per cent
+	Net, VAT int64
+}
+
+// Invoice is an invoice or credit note with a single VAT treatment.
 type Invoice struct {
 	ID, Date      string
 	Credits       string // number of the invoice that this credit note corrects; empty in an invoice
@@ -29,7 +40,7 @@ type Invoice struct {
 	Lines         []Line // a negative price is a discount
 
 	Category           VATCategory
-	Rate               int64 // VAT rate in hundredths of a per cent
+	Taxes              []Tax
 	Net, VAT, Rounding int64 // these add up to the amount payable
 }
 
@@ -40,6 +51,14 @@ func (v Invoice) XML() []byte {
 	root, typeCode, quantityName := "Invoice", "380", "InvoicedQuantity"
 	if !isInvoice {
 		root, typeCode, quantityName = "CreditNote", "381", "CreditedQuantity"
+	}
+	taxes := []element{amount("TaxAmount", v.VAT, v.Currency)}
+	for _, tax := range v.Taxes {
+		taxes = append(taxes, aggregate("TaxSubtotal",
+			amount("TaxableAmount", tax.Net, v.Currency),
+			amount("TaxAmount", tax.VAT, v.Currency),
+			v.taxCategory("TaxCategory", tax.Rate, exemptionCodes[v.Category]),
+		))
 	}
 	content := []element{
 		basic("CustomizationID", "urn:cen.eu:en16931:2017"),
@@ -65,11 +84,7 @@ func (v Invoice) XML() []byte {
 			reference("PayeeFinancialAccount", v.IBAN),
 		).onlyIf(isInvoice && v.IBAN != ""),
 		aggregate("PaymentTerms", basic("Note", v.Terms)),
-		aggregate("TaxTotal", amount("TaxAmount", v.VAT, v.Currency), aggregate("TaxSubtotal",
-			amount("TaxableAmount", v.Net, v.Currency),
-			amount("TaxAmount", v.VAT, v.Currency),
-			v.taxCategory("TaxCategory", exemptionCodes[v.Category]),
-		)),
+		aggregate("TaxTotal", taxes...),
 		aggregate("LegalMonetaryTotal",
 			amount("LineExtensionAmount", v.Net, v.Currency),
 			amount("TaxExclusiveAmount", v.Net, v.Currency),
@@ -82,18 +97,27 @@ func (v Invoice) XML() []byte {
 		if line.UnitPrice < 0 { // EN 16931 allows a negative quantity, but no negative price
 			line.Quantity, line.UnitPrice = -line.Quantity, -line.UnitPrice
 		}
+		supplied, total := quantity(quantityName, line.Quantity, line.Unit), line.Quantity*line.UnitPrice
+		if line.Measure != 0 {
+			supplied = basic(quantityName, decimal(line.Quantity*line.Measure), "unitCode", cmp.Or(line.Unit, "C62"))
+			total = line.Total
+		}
 		content = append(content, aggregate(root+"Line",
 			basic("ID", line.id(i)),
-			quantity(quantityName, line.Quantity, line.Unit),
-			amount("LineExtensionAmount", line.Quantity*line.UnitPrice, v.Currency),
-			line.item(v.taxCategory("ClassifiedTaxCategory", "")),
+			supplied,
+			amount("LineExtensionAmount", total, v.Currency),
+			line.item(v.taxCategory("ClassifiedTaxCategory", line.Rate, "")),
 			aggregate("Price", amount("PriceAmount", line.UnitPrice, v.Currency)),
 		))
 	}
 	return document(root, content)
 }
 
-func (v Invoice) taxCategory(name, exemptionCode string) element {
-	return aggregate(name, basic("ID", string(v.Category)), basic("Percent", decimal(v.Rate)),
+func (v Invoice) taxCategory(name string, rate int64, exemptionCode string) element {
+	category := v.Category
+	if category == StandardRate && rate == 0 {
+		category = zeroRated
+	}
+	return aggregate(name, basic("ID", string(category)), basic("Percent", decimal(rate)),
 		basic("TaxExemptionReasonCode", exemptionCode), vatScheme)
 }

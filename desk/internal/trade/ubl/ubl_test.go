@@ -99,10 +99,11 @@ func FuzzParseOrder(f *testing.F) {
 func TestDocumentsMatchGoldenFilesAndSchemas(t *testing.T) {
 	seller := Party{"Garage de Lyon", Address{"1 rue Exemple", "69001", "Lyon", "FR"}, "FR00123456789"}
 	buyer := Party{Name: "Vans & <Trucks>", Address: Address{Country: "FR"}}
-	lines := []Line{{Item: "BP-1", Name: "Pad", Quantity: 2, UnitPrice: 50_00, Promised: "2026-05-06", Outstanding: 1}}
+	lines := []Line{{Item: "BP-1", Name: "Pad", Quantity: 2, UnitPrice: 50_00, Rate: 20_00, Promised: "2026-05-06", Outstanding: 1}}
 	invoice := Invoice{
 		ID: "INV-1", Date: "2026-05-04", Due: "2026-06-03", Reference: "PO-1", Currency: "EUR",
-		Seller: seller, Buyer: buyer, Lines: lines, Category: StandardRate, Rate: 20_00, Net: 100_00, VAT: 20_00,
+		Seller: seller, Buyer: buyer, Lines: lines, Category: StandardRate, Net: 100_00, VAT: 20_00,
+		Taxes: []Tax{{Rate: 20_00, Net: 100_00, VAT: 20_00}},
 	}
 	credit := invoice
 	credit.ID, credit.Credits, credit.Terms = "CN-1", "INV-1", "Credited to your account."

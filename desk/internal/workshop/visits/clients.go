@@ -3,15 +3,12 @@ package visits
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"strings"
 	"time"
 
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
-	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 // The functions in this file serve other services. They run in the caller's transaction, and the caller authorises
@@ -26,17 +23,31 @@ func Find(tx *store.Tx, id string) (*Visit, error) {
 	if v.Stage == "" {
 		return nil, store.ErrNotFound
 	}
-	v.Notes, v.Contact = "", Contact{}
+	v.Notes, v.Contact, v.Driver, v.Late, v.Conflicts = "", Contact{}, "", nil, nil
 	return v, nil
 }
 
-// Orders returns a page of a vehicle's repair orders that were created since the given time, newest first. If a
-// customer ID is given, it returns only the orders that this customer booked or that are in this customer's name.
-func Orders(tx *store.Tx, vehicle string, since time.Time, customer int64, after string) (store.Page[*Visit], error) {
+// OfClientSQL returns the condition under which a portal client may see an order, which must have the alias o. An order
+// belongs to its own customer. One without a customer belongs to the client who booked it, or to the vehicle's client
+// if the history is readable and so shows that the vehicle has not been sold. The arguments are SQL expressions.
+func OfClientSQL(client, readable string) string {
+	return `CASE WHEN o.customer IS NULL THEN o.booked_by IS ` + client + ` OR ` + readable + ` AND o.input ->> 'assigned' IS NULL
+		ELSE ` + client + ` = (SELECT coalesce(merged_into, id) FROM customers WHERE id = o.customer) END`
+}
+
+// ClientOf returns the portal client who may see an order, or 0. See OfClientSQL.
+func ClientOf(tx *store.Tx, id string) (int64, error) {
+	return store.Value[int64](tx, `SELECT coalesce(max(owned.customer), 0) FROM visits o JOIN client_vehicles owned ON vin = vehicle
+		WHERE o.id = ? AND owned_from <= created_at AND `+OfClientSQL("owned.customer", "observed > 0"), id)
+}
+
+// Orders returns a page of a client's repair orders for a vehicle that were created since the given time, newest
+// first. See OfClientSQL.
+func Orders(tx *store.Tx, vehicle string, since time.Time, client int64, readable bool, after string) (store.Page[*Visit], error) {
 	page, err := store.List(tx, scan, store.Query{
-		Select: columns, From: "visits",
-		Where: "vehicle = ? AND created_at >= ? AND stage <> '' AND ? IN (0, customer, booked_by)",
-		Args:  []any{vehicle, since, customer}, Key: []string{"id"}, Descending: true, After: after,
+		Select: columns, From: "visits o",
+		Where: "vehicle = ? AND created_at >= ? AND stage <> '' AND " + OfClientSQL("?", "?"),
+		Args:  []any{vehicle, since, client, readable, client}, Key: []string{"id"}, Descending: true, After: after,
 	})
 	for i := 0; err == nil && i < len(page.Items); i++ {
 		page.Items[i], err = Find(tx, page.Items[i].ID)
@@ -48,13 +59,15 @@ func Orders(tx *store.Tx, vehicle string, since time.Time, customer int64, after
 type Booking struct {
 	ID      string // form ID, which becomes the order's ID
 	Client  int64  // customer who booked; the notes are erased together with this customer
+	Account int64  // the portal user
 	Vehicle string
 	Day     string // YYYY-MM-DD
+	Time    string // HH:MM; optional
 	Request string // becomes the order's notes
 }
 
 // Book creates a repair order in the Booked stage. Repeating the call has no further effect. Invalid input is
-// reported as form.Errors for the "day" and "request" fields.
+// reported as form.Errors for the "day", "time" and "request" fields.
 func (s *Service) Book(tx *store.Tx, booking Booking) error {
 	switch existing, err := loadUnchecked(tx, booking.ID); {
 	case err == nil && (existing.Vehicle != booking.Vehicle || existing.Stage == ""):
@@ -70,102 +83,54 @@ func (s *Service) Book(tx *store.Tx, booking Booking) error {
 	if problem := checkNotes(booking.Request); !problem.IsZero() {
 		return form.Errors{"request": problem}
 	}
+	if problem := checkTime(booking.Time); !problem.IsZero() {
+		return form.Errors{"time": problem}
+	}
+	if problem, err := checkDiary(tx, booking.ID, booking.Day, booking.Time); err != nil || !problem.IsZero() {
+		return cmp.Or(err, error(form.Errors{"day": problem}))
+	}
 	v, err := begin(tx, booking.ID, 0)
 	if err != nil {
 		return err
 	}
 	v.Revision, v.Vehicle, v.VIN = 1, booking.Vehicle, booking.Vehicle
-	v.Day, v.Notes, v.BookedBy = booking.Day, multiLine(booking.Request), booking.Client
-	if v.Customer, _, err = registration(tx, v.Vehicle); err != nil {
+	v.Day, v.Clock, v.Notes = booking.Day, booking.Time, multiLine(booking.Request)
+	v.BookedBy, v.Customer = booking.Client, booking.Client
+	if err := errors.Join(s.fillRates(tx, &v.Sheet), s.register(tx, authz.Principal{}, v)); err != nil {
 		return err
 	}
-	if err := v.loadDefaultRates(tx); err != nil {
-		return err
-	}
-	return s.advanceForClient(tx, v, Progress{Stage: Booked, Expected: booking.Day})
-}
-
-// checkAppointment rejects a date in the past. A date counts as past only once it has ended in every time zone.
-func checkAppointment(day string, now time.Time) i18n.Message {
-	if day < now.UTC().Add(-12*time.Hour).Format(time.DateOnly) {
-		return i18n.M("repair.error.appointment")
-	}
-	return checkDay(day)
-}
-
-// Decision is the customer's response to an estimate. It is deleted when the order is closed.
-type Decision struct {
-	Approved bool          `json:"approved,omitempty"`
-	Gross    scalar.Amount `json:"gross,omitzero"` // zero if there is no response
-	Revision int64         `json:"revision,omitempty"`
-}
-
-// Declined reports whether the customer has refused the estimate.
-func (d Decision) Declined() bool { return d.Revision > 0 && !d.Approved }
-
-// DecideEstimate approves or declines the estimate of the given revision. It fails with desk_conflict if the order has
-// changed since. A declined order returns to Diagnosing.
-func (s *Service) DecideEstimate(tx *store.Tx, id string, revision int64, approve bool) error {
-	v, err := loadUnchecked(tx, id)
-	if err != nil {
-		return err
-	}
-	decision := Decision{Approved: approve, Gross: v.Bill().Gross, Revision: revision}
-	switch {
-	case v.Revision != revision, decision.Gross.IsZero():
-		return errChanged
-	case v.Decision == decision:
-		return nil // a repeated request
-	case v.Stage != AwaitingApproval:
-		return errChanged
-	}
-	next := Progress{Stage: Diagnosing, Expected: v.Expected}
-	if v.Decision = decision; approve {
-		next.Stage = InProgress
-	}
-	return s.advanceForClient(tx, v, next)
+	return s.advanceForClient(tx, booking.Account, v, Progress{Stage: Booked, Expected: booking.Day, Time: booking.Time})
 }
 
 // advanceForClient is like advance, but acts for a portal user, who has no signing key. A background job signs the
 // progress record later.
-func (s *Service) advanceForClient(tx *store.Tx, v *Visit, next Progress) error {
-	v.Progress = next
-	if err := errors.Join(Put(tx, v), s.jobs.Enqueue(tx, progressJob, v.ID)); err != nil {
+func (s *Service) advanceForClient(tx *store.Tx, account int64, v *Visit, next Progress) error {
+	changed, err := v.setProgress(tx, account, next)
+	if err = errors.Join(err, s.put(tx, v)); err != nil || !changed {
+		return err
+	}
+	if err := s.jobs.Enqueue(tx, progressJob, v.ID); err != nil {
 		return err
 	}
 	return s.notify(tx, v)
 }
 
-// DeliveredPart is a part that has been delivered for use in a repair order.
-type DeliveredPart struct {
-	Number, Description string
-	Quantity100         int64         // quantity multiplied by 100
-	Price               scalar.Amount // for the whole quantity, before VAT; zero if it is charged elsewhere
+// MarkBilled records that an order has been invoiced to a customer as it now is.
+func MarkBilled(tx *store.Tx, v *Visit, account, customer int64, invoice string) error {
+	return errors.Join(
+		tx.Exec(`UPDATE visits SET billed_version = bill_version, customer = coalesce(customer, ?),
+			input = json_set(input, '$.assigned', json('true')) WHERE id = ?`, customer, v.ID),
+		v.note(tx, Event{Account: account, Kind: "invoiced", Work: invoice}),
+	)
 }
 
-// ErrNotEditable reports that a repair order is closed or has no room for another line.
-var ErrNotEditable error = i18n.NewError("desk_conflict", i18n.M("repair.not_editable"))
-
-// AddPart adds a line for a delivered part to an order, or returns ErrNotEditable. Staff review this line with the
-// other lines before they close the order.
-func (s *Service) AddPart(tx *store.Tx, id string, part DeliveredPart) error {
-	v, err := loadUnchecked(tx, id)
-	if err != nil {
+// MarkCredited records a credit note for an order's invoice. An order whose whole invoice is credited can be invoiced
+// again.
+func MarkCredited(tx *store.Tx, id string, account int64, creditNote string, whole bool) error {
+	found, err := tx.ExecCount(`UPDATE visits SET billed_version = CASE WHEN ? THEN 0 ELSE billed_version END
+		WHERE id = ?`, whole, id)
+	if err != nil || found == 0 {
 		return err
 	}
-	if v.State == Closed || len(v.FilledLines()) >= MaxLines {
-		return ErrNotEditable
-	}
-	quantity := strings.TrimSuffix(fmt.Sprintf("%d.%02d", part.Quantity100/100, part.Quantity100%100), ".00")
-	line := Line{
-		Work: singleLine(cmp.Or(part.Description, part.Number)), Part: quantity + " x " + singleLine(part.Number),
-		Pay: Payers[0],
-	}
-	if !part.Price.IsZero() {
-		line.Price = part.Price.String()
-	}
-	v.Lines = append(v.FilledLines(), line)
-	// Start a new revision, so that a form that is already open cannot overwrite the added line.
-	v.Revision, v.editor = v.Revision+1, ""
-	return Put(tx, v)
+	return (&Visit{ID: id}).note(tx, Event{Account: account, Kind: "credited", Work: creditNote})
 }

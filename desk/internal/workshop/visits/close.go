@@ -3,18 +3,20 @@ package visits
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/record"
 )
 
 var errChanged = i18n.NewError("desk_conflict", i18n.M("visit.changed"))
 
-// Close ends a visit at which no work was done, and removes it from the list of vehicles in the workshop.
+// Close ends a visit at which no work was done or all of it was declined, and removes it from the list of vehicles in the workshop.
 func (s *Service) Close(ctx context.Context, by authz.Principal, id string) error {
 	return s.commit(ctx, id, func(tx *submit.Tx) error {
 		v, err := load(tx.Tx, by, id)
@@ -49,14 +51,18 @@ func (s *Service) Discard(ctx context.Context, by authz.Principal, id string, re
 		if err := v.audit(tx, by, "visit.discarded"); err != nil {
 			return err
 		}
-		if v.Stage == "" {
-			return tx.Exec(`DELETE FROM visits WHERE id = ?`, id)
+		if v.Stage == "" { // a refused check-in may have reserved parts
+			return errors.Join(s.put(tx, v), tx.Exec(`DELETE FROM visits WHERE id = ?`, id))
 		}
+		before := v.Sheet.Clone()
 		if v.WorkID == 0 {
-			v.Lines, v.Operations, v.Details = nil, nil, Details{Day: v.Day, Rate: v.Rate, VAT: v.VAT}
+			// The customer's decisions remain, and so do their jobs.
+			v.Jobs = slices.DeleteFunc(v.Jobs, func(job work.Job) bool { return job.Decision.Verdict == "" })
+			v.Operations, v.Details = nil, Details{Day: v.Day, Clock: v.Clock}
 		}
 		v.Revision++
-		return Put(tx, v)
+		return errors.Join(s.put(tx, v), v.noteChanges(tx, by.Account, before),
+			tx.Exec(`DELETE FROM visit_conflicts WHERE visit = ?`, id))
 	})
 }
 

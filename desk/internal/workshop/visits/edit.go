@@ -3,8 +3,11 @@ package visits
 import (
 	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -12,7 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
-	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // Intent selects what Service.Save does with an edit. An unknown value acts like CheckIn.
@@ -28,7 +31,7 @@ const (
 	Complete Intent = ""
 )
 
-// Edit is one submission of the check-in form.
+// Edit is one submission of the order's form.
 type Edit struct {
 	Input
 	Intent   Intent
@@ -38,16 +41,28 @@ type Edit struct {
 	// Editor identifies one load of the page, so that successive autosaves from that page do not conflict. An edit
 	// without an Editor has no Revision either; all such edits by one user are treated as coming from the same page.
 	Editor string
+	// Base is Visit.Base when the page was loaded. It reveals which values the user has changed. The forms of
+	// earlier releases do not have it.
+	Base string
 
-	RemoveFile   string   // ID of an unsent file to delete; optional
+	Add            work.Job // a job to append; optional
+	Package        string   // ID of a service package to append; optional
+	OfferAgain     string   // work.Job.From of a declined job to append; optional
+	Accept, Reject string   // Conflict.Key of a conflict to resolve; optional
+	RemoveFile     string   // ID of an unsent file to delete; optional
+
 	Acknowledged []string // Warning.Token of each warning that the user has seen
 	Expired      bool     // the session has timed out, so the edit may only change the user's own draft
+	Expand       bool     // complete the parts from the catalogue; Tidy implies it
+	Tidy         bool     // the user has finished typing, unlike in an autosave
 
-	basicForm bool // true if the request had no Details fields, so that the stored details are retained
-	explicit  bool // the edit came through Service.Save, not from an autosave
+	posted map[string]bool // names of the posted fields; nil means all
+	remove string          // key of a job or line to delete; optional
+	final  bool            // the edit came through Save with the intent Complete
 }
 
-// ConflictError reports that an edit was not applied, and was stored as a separate draft instead.
+// ConflictError reports that an edit was not applied to its order. Nothing is lost: Draft is either a separate draft
+// with the input, or the closed order, which holds the input as Late.
 type ConflictError struct{ Draft *Visit }
 
 func (e *ConflictError) Error() string { return store.ErrConflict.Error() }
@@ -60,206 +75,176 @@ func (s *Service) SaveDraft(ctx context.Context, by authz.Principal, edit Edit) 
 	if !s.Available(ctx) {
 		return nil, errNoWorkshop
 	}
-	currency := s.currency(ctx)
+	edit.Currency = s.currency(ctx)
+	var applied bool
 	err = s.DB.Update(ctx, func(tx *store.Tx) (err error) {
-		v, err = applyEdit(tx, by, edit, currency)
+		v, applied, err = s.applyEdit(tx, by, edit)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if v.redact(by); v.ID != edit.ID {
+	if v.redact(by); !applied {
 		return nil, &ConflictError{Draft: v}
 	}
 	return v, nil
 }
 
-// applyEdit stores an edit and returns the updated visit. After a conflict, it returns a separate draft with a
-// different ID instead.
-func applyEdit(tx *store.Tx, by authz.Principal, edit Edit, currency string) (*Visit, error) {
+// applyEdit merges an edit into its visit. If that is impossible, it returns the visit that holds the input instead.
+func (s *Service) applyEdit(tx *store.Tx, by authz.Principal, edit Edit) (_ *Visit, applied bool, err error) {
 	v, err := loadOrBegin(tx, by, edit.ID)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	if v.Revision == 0 && !by.Can(authz.ViewPrices) {
-		if err := v.loadDefaultRates(tx); err != nil {
-			return nil, err
-		}
+	if edit.complete(v); edit.isAnotherVisit(by, v) {
+		draft, err := s.split(tx, by, edit, v)
+		return draft, false, err
 	}
-	edit.Currency = currency
-	edit.complete(by, v)
-	if edit.conflicts(by, v, currency) {
-		return split(tx, by, edit, v, currency)
+	m, err := newMerger(tx, by, &edit, v)
+	if err != nil {
+		return nil, false, err
 	}
 	if v.Work() != nil {
-		v.Contact = edit.Contact // contact details are the only part of a finished visit that Save can change
-		return v, nil
-	}
-	if v.Revision == 0 && edit.empty() && len(v.Attachments) == 0 {
-		v.Input = edit.Input
-		return v, nil
+		return s.applyLate(tx, m, v)
 	}
 	if err := retractRefused(tx, v); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	if edit.RemoveFile != "" && !edit.Expired {
 		if err := attachments.Remove(tx, v.ID, edit.RemoveFile); err != nil {
-			return nil, err
+			return nil, false, err
 		}
 	}
-	if err := v.setInput(by, edit); err != nil {
-		return nil, err
+	before := v.Input.clone()
+	m.merge(v, &v.Input)
+	if err := errors.Join(m.err, m.resolve(v), s.refine(tx, by, edit, v)); err != nil {
+		return nil, false, err
 	}
-	if err := Put(tx, v); err != nil {
-		return nil, err
+	if err := v.noteEdit(by, edit, before); err != nil || v.Revision == 0 {
+		return v, true, err
 	}
-	return load(tx, by, v.ID)
+	if err := errors.Join(s.put(tx, v), m.save(tx, v), v.noteChanges(tx, by.Account, before.Sheet)); err != nil {
+		return nil, false, err
+	}
+	stored, err := load(tx, by, v.ID)
+	if err == nil {
+		stored.Behind = m.behind(stored)
+	}
+	return stored, true, err
 }
 
-// complete normalises the edit and fills in the fields that the user's form did not have.
-func (e *Edit) complete(by authz.Principal, v *Visit) {
-	if v.ReadingID != 0 && e.VIN+e.Mileage == "" {
+// complete normalises the edit, and identifies its jobs.
+func (e *Edit) complete(v *Visit) {
+	if v.Stage != "" && e.VIN+e.Mileage == "" {
 		e.VIN, e.Mileage, e.Unit = v.VIN, v.Mileage, v.Unit
-	}
-	if v.Work() != nil || v.ReadingID != 0 && e.basicForm {
-		e.Order = cmp.Or(e.Order, v.Order)
-	}
-	if e.basicForm {
-		e.Details, e.Operations = v.Details, v.Operations
-	}
-	if v.Stage != "" {
-		// The form sets only the initial date. Later changes go through SetProgress.
-		e.Day = v.Day
-	}
-	if !by.Can(authz.ViewPrices) {
-		e.Rate, e.VAT = v.Rate, v.VAT
 	}
 	if e.Unit != "SMI" {
 		e.Unit = "KMT"
 	}
-	if !by.Can(authz.EditCustomers) {
-		e.Contact = v.Contact
-	}
-	e.Lines = slices.Clone(e.Lines)
-	if v.Work() != nil {
-		e.Lines, e.Rate = e.PricedLines(), "" // match the form in which signed lines are stored
-	}
-	for i := range e.Lines {
-		line := &e.Lines[i]
-		if !slices.Contains(Payers, line.Pay) {
-			line.Pay = Payers[0]
+	e.Input = e.Input.clone()
+	for row := range e.Jobs {
+		job := &e.Jobs[row]
+		switch {
+		case job.ID != "":
+		case e.Base != "":
+			job.ID = NewJobID(e.Editor, row)
+		case v.Job(work.PositionID(row)) == nil && row < len(v.Jobs) && !strings.HasPrefix(v.Jobs[row].ID, "n"):
+			job.ID = v.Jobs[row].ID // an earlier release's form identifies jobs by their position
+		default:
+			job.ID = work.PositionID(row)
 		}
-		if !slices.Contains(PartOrigins, line.Origin) {
-			line.Origin = ""
-		}
-		if by.Can(authz.ViewPrices) {
-			continue
-		}
-		line.Price = ""
-		if i < len(v.Lines) && e.retainsPrice(v, i) {
-			line.Price = v.Lines[i].Price
+		if !slices.Contains(work.Payers, job.Pay) {
+			job.Pay = work.Customer
 		}
 	}
 }
 
-// retainsPrice reports whether a line keeps its stored price after an edit by a user who cannot see prices.
-func (e *Edit) retainsPrice(v *Visit, row int) bool {
-	line, stored := e.Lines[row], v.Lines[row]
-	switch {
-	case v.Work() != nil:
-		return line.Work == stored.Work
-	case line.Empty():
-		// An autosave retains the price, because the user may have cleared the line only to type it again.
-		return !e.explicit
-	case stored.Work == "" && stored.Campaign == "":
-		// A recall that is added in a cleared row must not inherit the row's old price.
-		return line.Campaign == ""
-	}
-	return true
-}
+// NewJobID returns the ID of the job that is typed into an empty row of a page. See Edit.Editor.
+func NewJobID(editor string, row int) string { return "j" + digest(editor+"/"+strconv.Itoa(row)) }
 
 func (e *Edit) editorID(by authz.Principal) string { return by.Actor() + "/" + e.Editor }
 
-// conflicts reports whether applying the edit would contradict a signed record, or would overwrite input that the
-// user has not seen.
-func (e *Edit) conflicts(by authz.Principal, v *Visit, currency string) bool {
-	sameLines := slices.EqualFunc(e.FilledLines(), v.FilledLines(), func(a, b Line) bool {
-		return sameLine(a, b, currency)
-	})
-	sameArrival := sameArrival(e.Input, v.Input)
-	unchanged := sameArrival && sameLines && e.sameDetails(v.Input)
+func (e *Edit) has(field string) bool { return e.posted == nil || e.posted[field] }
+
+// isAnotherVisit reports whether the edit cannot belong to the visit that it names.
+func (e *Edit) isAnotherVisit(by authz.Principal, v *Visit) bool {
 	vehicle, _ := authz.VehicleID(e.VIN)
 	switch {
-	case v.Stage == Cancelled, v.Stage == Booked && vehicle != v.Vehicle:
+	case v.Stage == Cancelled, (v.Stage == Booked || v.Reading() != nil) && vehicle != v.Vehicle:
 		return true
-	case v.Work() != nil:
-		return !sameArrival || !e.sameDetails(v.Input) || e.HasWork() && !sameLines
-	case v.Reading() != nil && !sameArrival:
-		return true
-	case e.Expired && v.Outcome.Has(submit.Refused):
-		return true
-	case v.editor == e.editorID(by):
-		return false
-	case e.Expired && v.Account != by.Account:
-		return true
-	case unchanged && (v.Contact == e.Contact || v.Contact == Contact{}):
-		return false
-	case e.Editor == "":
-		return v.HasWork()
+	case v.Reading() != nil && e.Base == "" && !v.arrivedWith(e.Input):
+		return true // this form cannot show a conflict
 	}
-	return e.Revision != v.Revision
+	return e.Expired && (v.Outcome.Has(submit.Refused) || v.Account != by.Account && v.editor != e.editorID(by))
 }
 
-// sameArrival reports whether two inputs name the same vehicle and mileage, however they were typed.
-func sameArrival(a, b Input) bool {
-	vehicleA, _ := authz.VehicleID(a.VIN)
-	vehicleB, _ := authz.VehicleID(b.VIN)
-	if cmp.Or(vehicleA, a.VIN) != cmp.Or(vehicleB, b.VIN) {
-		return false
-	}
-	valueA, unitA, validA := form.ParseReading(a.Mileage, a.Unit)
-	valueB, unitB, validB := form.ParseReading(b.Mileage, b.Unit)
-	if !validA || !validB {
-		return a.Mileage == b.Mileage
-	}
-	return valueA == valueB && unitA == unitB
+// arrivedWith reports whether an input has the signed or the corrected mileage, however it was typed.
+func (v *Visit) arrivedWith(in Input) bool {
+	value, unit, ok := form.ParseReading(in.Mileage, in.Unit)
+	return ok && unit == v.Unit && (value == v.Odometer || value == v.CurrentMileage())
 }
 
-func sameLine(a, b Line, currency string) bool {
-	if a.PriceErased || b.PriceErased {
-		a.Price, b.Price, a.PriceErased, b.PriceErased = "", "", false, false
+// noteEdit starts a new revision if an edit has changed the visit. A draft stays at revision 0 while it is empty.
+func (v *Visit) noteEdit(by authz.Principal, edit Edit, before Input) error {
+	changed := !maps.Equal(before.baseline(everything), v.baseline(everything))
+	if v.Revision == 0 {
+		changed = !v.empty() || len(v.Attachments) > 0
 	}
-	for _, line := range []*Line{&a, &b} {
-		if amount, ok := scalar.ParseAmount(line.Price, currency); ok {
-			line.Price = amount.String()
-		}
-	}
-	return a == b
-}
-
-// setInput stores an edit as the next revision of the visit.
-func (v *Visit) setInput(by authz.Principal, edit Edit) error {
-	// Do not start a new revision for an edit that changes nothing, such as the autosave after an upload. A new
-	// revision would cause conflicts in other open pages.
-	unchanged := sameArrival(v.Input, edit.Input) && v.sameDetails(edit.Input) && v.Contact == edit.Contact &&
-		slices.Equal(v.FilledLines(), edit.FilledLines())
-	if !unchanged || v.Revision == 0 {
+	if changed {
 		v.Revision, v.editor = v.Revision+1, edit.editorID(by)
 	}
 	if v.ReadingID != 0 {
-		v.State, v.Order, v.Contact, v.Lines = Open, edit.Order, edit.Contact, edit.Lines
-		v.Details, v.Operations, v.Currency = edit.Details, edit.Operations, edit.Currency
+		if changed {
+			v.State = Open
+		}
 		return nil
 	}
-	v.Input, v.Account, v.VehicleName = edit.Input, by.Account, ""
-	v.Vehicle, _ = authz.VehicleID(edit.VIN) // a draft may have an incomplete VIN
+	vehicle, _ := authz.VehicleID(v.VIN) // a draft may have an incomplete VIN
+	if vehicle != v.Vehicle {
+		v.Vehicle, v.VehicleName, v.Customer, v.Assigned = vehicle, "", 0, false
+	}
+	v.Account = by.Account
 	return by.RequireVehicle(authz.EnterVisits, v.Vehicle)
 }
 
-// split stores a conflicting edit as a separate draft. The draft omits any work that is already signed in the
-// original visit. It uses the page's editor ID as its own ID, so that further edits from that page update the same
-// draft.
-func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currency string) (*Visit, error) {
+// applyLate handles an edit from a page that was opened before the order was closed. Notes apply immediately. Changes
+// to the work wait as Late until staff amend the order or dismiss them.
+func (s *Service) applyLate(tx *store.Tx, m *merger, v *Visit) (_ *Visit, applied bool, err error) {
+	late := cmp.Or(v.Late, &v.Input).clone()
+	late.Notes, late.Late, m.preferMine = v.Notes, nil, true
+	before := late.baseline(everything)
+	m.merge(v, &late)
+	if err := m.err; err != nil || maps.Equal(before, late.baseline(everything)) && len(m.conflicts) == 0 {
+		return v, true, err
+	}
+	if v.Customer == 0 && !v.Assigned || late.Contact.Name == "" {
+		v.Contact = late.Contact // otherwise the customer changes only by an amendment
+	}
+	v.Notes, late.Notes, late.Contact, late.Driver = late.Notes, "", Contact{}, ""
+	for _, job := range v.Jobs {
+		if revived := late.Job(job.ID); job.PriceErased && revived != nil {
+			*revived = job
+		}
+	}
+	if applied = late.sameWork(v.Input); applied {
+		v.Late = nil
+	} else {
+		v.Late, v.Revision = &late, v.Revision+1
+		err = v.note(tx, Event{Account: m.by.Account, Kind: "late"})
+	}
+	m.conflicts = slices.DeleteFunc(m.conflicts, func(c Conflict) bool { return c.Key != mileageKey })
+	return v, applied, errors.Join(err, Put(tx, v), m.saveConflicts(tx, v))
+}
+
+// sameWork reports whether two inputs differ at most in their notes and contact details.
+func (in Input) sameWork(other Input) bool {
+	other.Notes, other.Contact = in.Notes, in.Contact
+	return maps.Equal(in.baseline(everything), other.baseline(everything))
+}
+
+// split stores an edit as a separate draft, without the original visit's number and work. It uses the page's editor ID
+// as its own ID, so that further edits from that page update the same draft.
+func (s *Service) split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit) (*Visit, error) {
 	draft, err := loadOrBegin(tx, by, cmp.Or(edit.Editor, drafts.NewID(tx.Now())))
 	if err != nil {
 		return nil, err
@@ -268,44 +253,32 @@ func split(tx *store.Tx, by authz.Principal, edit Edit, original *Visit, currenc
 	if draft.ID == original.ID || draft.Revision > 0 && !reusable {
 		draft = &Visit{ID: drafts.NewID(tx.Now()), State: Draft, CreatedAt: tx.Now()}
 	}
-	edit.reconcile(original, currency)
-	draft.SplitFrom = original.ID
-	if err := draft.setInput(by, edit); err != nil {
+	draft.SplitFrom, draft.Input = original.ID, Input{}
+	m := &merger{by: by, edit: &edit, base: baseline{}, sent: baseline{}}
+	if m.merge(draft, &draft.Input); draft.Order == original.Order {
+		draft.Order = ""
+	}
+	if vehicle, _ := authz.VehicleID(draft.VIN); vehicle == original.Vehicle && original.Work() != nil {
+		draft.Jobs = slices.DeleteFunc(draft.Jobs, func(job work.Job) bool {
+			return slices.ContainsFunc(original.Done(), func(done work.Job) bool { return done.Work == job.Work })
+		})
+	}
+	if err := errors.Join(s.refine(tx, by, edit, draft), draft.noteEdit(by, edit, Input{})); err != nil {
 		return nil, err
 	}
+	draft.Revision = max(draft.Revision, 1)
 	return draft, Put(tx, draft)
-}
-
-// reconcile adjusts a conflicting edit that has the same vehicle and mileage as the original visit. It applies any
-// correction of the original's mileage, and removes the work that is already signed.
-func (e *Edit) reconcile(original *Visit, currency string) {
-	arrival := original.Input
-	if original.Corrected != nil {
-		arrival.Mileage = strconv.FormatInt(*original.Corrected, 10)
-		if sameArrival(e.Input, original.Input) {
-			e.Mileage, e.Unit = arrival.Mileage, arrival.Unit
-		}
-	}
-	if original.Work() == nil || !sameArrival(e.Input, arrival) {
-		return
-	}
-	for _, signed := range original.Lines {
-		if i := slices.IndexFunc(e.Lines, func(l Line) bool { return sameLine(l, signed, currency) }); i >= 0 {
-			e.Lines = slices.Delete(e.Lines, i, i+1)
-		}
-	}
-	e.Operations = slices.DeleteFunc(slices.Clone(e.Operations), original.HasOperation)
-	value, unit, _ := form.ParseReading(e.OdometerAfter, original.Unit)
-	signedValue, signedUnit, _ := form.ParseReading(original.OdometerAfter, original.Unit)
-	if e.OdometerWork != "" && e.OdometerWork == original.OdometerWork && value == signedValue && unit == signedUnit {
-		e.OdometerWork, e.OdometerAfter = "", ""
-	}
 }
 
 // retractRefused deletes the visit's refused records, so that their content can be edited and signed again.
 func retractRefused(tx *store.Tx, v *Visit) error {
 	if v.Work() == nil && v.WorkID != 0 {
-		v.State, v.WorkID = Open, 0
+		v.State, v.WorkID, v.BillVersion = Open, 0, 0
+		for i, job := range v.Jobs {
+			if v.Jobs[i].Commitment = ""; job.Decision.Verdict == work.Waived {
+				v.Jobs[i].Decision = work.Decision{}
+			}
+		}
 	}
 	v.Outcome.Records = slices.DeleteFunc(v.Outcome.Records, func(r submit.Record) bool {
 		return r.State == submit.Refused
@@ -313,7 +286,7 @@ func retractRefused(tx *store.Tx, v *Visit) error {
 	if v.Reading() == nil && v.ReadingID != 0 {
 		v.State, v.ReadingID, v.Progress = Draft, 0, Progress{}
 		if len(v.Outcome.Records) > 0 { // the log still has the booking
-			v.Progress = Progress{Stage: Booked, Expected: v.Day}
+			v.Progress = Progress{Stage: Booked, Expected: v.Day, Time: v.Clock}
 		}
 	}
 	return submit.Retract(tx, v.ID)

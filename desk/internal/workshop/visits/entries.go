@@ -2,7 +2,8 @@ package visits
 
 import (
 	"cmp"
-	"regexp"
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,21 +11,15 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
-	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 	"github.com/milepost-log/milepost/record/jcs"
 )
 
-// Limits imposed by the record types.
-const (
-	maxWorkBytes    = 120
-	maxNumberBytes  = 32 // length of an order number or part number
-	maxPartsPerLine = 20
-	maxVersionBytes = 64
-	maxOperations   = 200 - MaxLines // each operation takes one line of the record
-)
+// maxOperations limits the operations of the service plan, because each takes one line of the record.
+const maxOperations = 200 - work.MaxJobs
 
 func text(name, value string) jcs.Field { return jcs.Field{Name: name, Value: jcs.Text(value)} }
 
@@ -75,7 +70,7 @@ func hasKeyword(description, topic string) bool {
 }
 
 func (in Input) mentions(topic string) bool {
-	return slices.ContainsFunc(in.Lines, func(line Line) bool { return hasKeyword(line.Work, topic) })
+	return slices.ContainsFunc(in.Done(), func(job work.Job) bool { return hasKeyword(job.Work, topic) })
 }
 
 // classifyWork derives the log's codes from a description.
@@ -92,37 +87,50 @@ func classifyWork(description string) (code, serviceType string) {
 	return "other", "repair"
 }
 
-// value converts a valid line to the log's format, without its price.
-func (l Line) value() jcs.Value {
-	code, _ := classifyWork(l.Work)
-	value := jcs.Make(text("correction", l.Work), text("pay", l.Pay), text("work_type", code))
-	value = withText(withText(value, "campaign", l.Campaign), "op_code", l.Operation)
-	if hours := l.Labour(); hours > 0 {
-		value = value.With("hours_100", jcs.Number(int64(hours)))
-	}
-	if parts, _ := ParseParts(l.Part); len(parts) > 0 {
-		value = value.With("parts", jcs.Array(parts...))
-	}
-	return value
+func partValue(part work.Part) jcs.Value {
+	return jcs.Make(text("no", part.Number), number("quantity_100", part.Quantity))
 }
 
-// workLines converts validated input into record lines and prices. A line can hold only one operation code, so each
-// service plan operation gets an additional line.
+// PartsValue converts parts to the log's format.
+func PartsValue(parts []work.Part) jcs.Value {
+	var values []jcs.Value
+	for _, part := range parts {
+		values = append(values, partValue(part))
+	}
+	return jcs.Array(values...)
+}
+
+// jobValue converts a valid job to the log's format. It has a cost only if that is already on the log.
+func jobValue(job work.Job) jcs.Value {
+	code, _ := classifyWork(job.Work)
+	value := jcs.Make(text("correction", job.Work), text("pay", job.Payer()), text("work_type", code))
+	value = withText(withText(value, "campaign", job.Campaign), "op_code", job.Operation)
+	if hours := job.Labour(); hours > 0 {
+		value = value.With("hours_100", jcs.Number(int64(hours)))
+	}
+	if parts := job.Parts(); len(parts) > 0 {
+		value = value.With("parts", PartsValue(parts))
+	}
+	return withText(value, importer.CostField, job.Commitment)
+}
+
+// workLines converts validated input into record lines, and the prices that are not on the log yet. A line can hold
+// only one operation code, so each service plan operation gets an additional line.
 func (in Input) workLines() (lines []jcs.Value, prices []submit.Amount) {
-	for i, line := range in.PricedLines() {
-		if lines = append(lines, line.value()); line.Price != "" {
-			prices = append(prices, submit.Amount{Field: importer.CostField, Value: line.Price, Line: i})
+	for i, job := range in.PricedDone() {
+		if lines = append(lines, jobValue(job.Job)); !job.Net.IsZero() && job.Commitment == "" {
+			prices = append(prices, submit.Amount{Field: importer.CostField, Value: job.Net.String(), Line: i})
 		}
 	}
 	for _, operation := range in.Operations {
-		lines = append(lines, jcs.Make(text("op_code", operation), text("pay", Payers[0]), text("work_type", "service")))
+		lines = append(lines, jcs.Make(text("op_code", operation), text("pay", work.Customer), text("work_type", "service")))
 	}
 	return lines, prices
 }
 
 // serviceType classifies the whole visit, mainly by its first line.
 func (in Input) serviceType() string {
-	first := in.FilledLines()[0]
+	first := in.Done()[0]
 	switch {
 	case len(in.Operations) > 0:
 		return "maintenance"
@@ -153,46 +161,29 @@ func (v *Visit) workEntry(zone *time.Location, readingOut string) submit.Entry {
 	return submit.Entry{Type: rectype.ServiceVisit, Vehicle: v.Vehicle, Body: body, Amounts: prices}
 }
 
-// componentEntries returns a record for each fitted part and each software update.
-func (v *Visit) componentEntries() (entries []submit.Entry) {
-	for _, line := range v.Lines {
-		parts, _ := ParseParts(line.Part)
-		for _, part := range parts {
-			body := withText(withText(part, "origin", cmp.Or(line.Origin, "unknown")), "reading_ref", v.ReadingLeaf())
-			entries = append(entries, submit.Entry{Type: rectype.PartFitted, Vehicle: v.Vehicle, Body: body})
-		}
-		if line.ControlUnit != "" {
-			body := jcs.Make(text("after", line.Version), text("ecu", line.ControlUnit), text("method", "shop"))
-			body = withText(body, "campaign", line.Campaign)
-			entries = append(entries, submit.Entry{Type: rectype.SoftwareUpdated, Vehicle: v.Vehicle, Body: body})
-		}
-	}
-	return entries
+// component is the record of a fitted part or a software update.
+type component struct {
+	step string // named after the content rather than the position, because jobs may change between attempts
+	submit.Entry
 }
 
-// quantityPrefix matches the quantity in "4.5 l oil" and "2 x 41060-3NA0A". It requires a unit after the number,
-// because a part number may also start with digits and a space.
-var quantityPrefix = regexp.MustCompile(`^(\d{1,5})(?:[.,](\d{1,2}))?\s*(?:x|×|l|pcs|pz|Stk\.?)\s+(.+)$`)
-
-// ParseParts reads a comma-separated list of parts, each with an optional quantity.
-func ParseParts(typed string) (parts []jcs.Value, problem i18n.Message) {
-	for part := range strings.SplitSeq(typed, ", ") {
-		if part = strings.Trim(strings.TrimSpace(part), ","); part == "" {
-			continue
-		}
-		hundredths := int64(100)
-		if match := quantityPrefix.FindStringSubmatch(part); match != nil {
-			if quantity, _ := scalar.ParseDecimal(match[1]+"."+match[2], 2); quantity > 0 {
-				hundredths, part = quantity, match[3]
-			}
-		}
-		if len(part) > maxNumberBytes {
-			return nil, i18n.M("visit.error.part_too_long", "limit", maxNumberBytes)
-		}
-		if len(parts) == maxPartsPerLine {
-			return nil, i18n.M("visit.error.too_many_parts", "limit", maxPartsPerLine)
-		}
-		parts = append(parts, jcs.Make(text("no", part), number("quantity_100", hundredths)))
+func (v *Visit) components() (all []component) {
+	occurrences := map[[sha256.Size]byte]int{}
+	add := func(recordType string, body jcs.Value) {
+		digest := sha256.Sum256(body.Bytes())
+		occurrences[digest]++
+		step := fmt.Sprintf("/component-%d-%x", occurrences[digest], digest[:8])
+		all = append(all, component{step, submit.Entry{Type: recordType, Vehicle: v.Vehicle, Body: body}})
 	}
-	return parts, i18n.Message{}
+	for _, job := range v.Done() {
+		for _, part := range job.Parts() {
+			body := withText(partValue(part), "origin", cmp.Or(job.Origin, "unknown"))
+			add(rectype.PartFitted, withText(body, "reading_ref", v.ReadingLeaf()))
+		}
+		if job.ControlUnit != "" {
+			body := jcs.Make(text("after", job.Version), text("ecu", job.ControlUnit), text("method", "shop"))
+			add(rectype.SoftwareUpdated, withText(body, "campaign", job.Campaign))
+		}
+	}
+	return all
 }

@@ -1,12 +1,10 @@
 package visits
 
 import (
-	"cmp"
 	"context"
-	"crypto/sha256"
-	"fmt"
+	"errors"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
@@ -17,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -27,19 +26,54 @@ func (s *Service) ReviewClosing(ctx context.Context, by authz.Principal, v *Visi
 	if err != nil {
 		return nil, err
 	}
-	if v.Order == "" {
-		r.Errors["order"] = i18n.M("repair.error.number")
-	}
 	if !v.HasWork() {
 		r.Errors["work0"] = i18n.M("visit.error.work_missing")
 	}
-	for i, line := range v.Lines {
-		if h := r.History; line.Campaign != "" && h != nil && h.Complete() && !slices.Contains(h.Recalls, line.Campaign) {
-			r.Errors["campaign"+strconv.Itoa(i)] = i18n.M("repair.error.recall")
+	r.checkRecalls(work.Sheet{})
+	err = s.DB.View(ctx, func(tx *store.Tx) error {
+		// The user may not see the prices and contact details that are checked here.
+		whole, err := load(tx, by, v.ID)
+		if err != nil {
+			return err
 		}
+		r.Unpriced, r.Unapproved = whole.Unpriced(), whole.Asked && len(whole.Estimate().Jobs) > 0
+		question, err := customerQuestion(tx, whole)
+		if question.Open() && !by.Can(authz.EditCustomers) {
+			r.Errors[""] = i18n.M("repair.error.hidden_customer")
+		}
+		r.checkPrices(by, whole.Sheet)
+		return err
+	})
+	if len(v.Conflicts) > 0 {
+		r.Errors[""] = i18n.M("repair.error.conflicts")
 	}
 	r.addReminders()
-	return r, nil
+	return r, err
+}
+
+// checkRecalls rejects the recalls that are not open for the vehicle, other than those that are already logged.
+func (r *Review) checkRecalls(logged work.Sheet) {
+	if r.History == nil || !r.History.Complete() {
+		return
+	}
+	for row, job := range r.Jobs {
+		if job.Campaign != "" && !slices.Contains(r.History.Recalls, job.Campaign) && !logged.HasRecall(job.Campaign) {
+			r.Errors[work.JobField("campaign", row)] = i18n.M("repair.error.recall")
+		}
+	}
+}
+
+// checkPrices reports the prices and rates that are missing or invalid, unless the order has no prices at all.
+func (r *Review) checkPrices(by authz.Principal, sheet work.Sheet) {
+	if sheet.Unpriced() {
+		return
+	}
+	problems := sheet.Missing()
+	if maps.Copy(problems, sheet.Invalid()); by.Can(authz.ViewPrices) {
+		maps.Copy(r.Errors, problems)
+	} else if len(problems) > 0 {
+		r.Errors[""] = i18n.M("repair.error.hidden_price")
+	}
 }
 
 // addReminders points out details that the user has probably forgotten. Reminders never prevent an order from being
@@ -58,21 +92,17 @@ func (r *Review) addReminders() {
 	if r.OdometerWork == "" && r.mentions("odometer") {
 		remind(i18n.M("repair.reminder.odometer"))
 	}
-	if r.Stage == AwaitingApproval {
-		remind(i18n.M("repair.reminder.unapproved"))
-	}
-	if r.Decision.Declined() {
-		remind(i18n.M("repair.reminder.declined"))
-	}
-	if r.Decision.Approved && r.Bill().Gross.Hundredths > r.Decision.Gross.Hundredths {
-		remind(i18n.M("repair.reminder.estimate", "amount", r.Decision.Gross))
+	if r.Unpriced && r.Chargeable() {
+		remind(i18n.M("repair.reminder.unpriced"))
+	} else if !r.Asked && len(r.Estimate().Jobs) > 0 {
+		remind(i18n.M("repair.reminder.unasked"))
 	}
 	// This check gives only a reminder, because it has false positives: part of a name may be an ordinary word, and
 	// a part number may resemble a phone number.
 	words := strings.Fields(strings.Join(r.known, " "))
-	for _, line := range r.FilledLines() {
-		if !privacy.Check(line.Work+"; "+line.Part, words...).IsZero() {
-			remind(i18n.M("repair.reminder.personal", "work", line.Work))
+	for _, job := range r.Done() {
+		if !privacy.Check(job.Work+"; "+job.PartNumbers(), words...).IsZero() {
+			remind(i18n.M("repair.reminder.personal", "work", job.Work))
 		}
 	}
 }
@@ -103,10 +133,14 @@ func (s *Service) Finish(ctx context.Context, by authz.Principal, id string, rev
 		if err := retractRefused(tx.Tx, current); err != nil {
 			return err
 		}
-		if err := s.signWork(tx, by, current, review); err != nil {
+		// A new customer has approved nothing, so register the customer before checking the approvals.
+		if err := s.register(tx.Tx, by, current); err != nil {
 			return err
 		}
-		if err := s.register(tx.Tx, by, current); err != nil {
+		if current.Asked && len(current.Estimate().Jobs) > 0 {
+			return form.Errors{"approval": i18n.M("repair.error.unapproved")}
+		}
+		if err := s.signWork(tx, by, current, review); err != nil {
 			return err
 		}
 		if collected || current.Stage == Collected {
@@ -118,16 +152,17 @@ func (s *Service) Finish(ctx context.Context, by authz.Principal, id string, rev
 
 // signWork signs the visit's work, parts, software updates and odometer replacement, and schedules its recall remedies.
 func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *Review) (err error) {
-	v.Currency = review.Currency
-	// An autosave may have left a price on a line whose work was cleared. Check for this here, because prices are
-	// hidden from the review when the user is a mechanic.
-	priceOnly := slices.ContainsFunc(v.Lines, func(line Line) bool { return line.Work == "" && line.Price != "" })
-	if priceOnly || len(v.validatePrices()) > 0 {
+	v.Currency, v.Jobs, v.Itemised = review.Currency, v.FilledJobs(), true
+	// The review of a user who cannot see prices has not checked them, or a price on a job whose text was cleared.
+	if len(v.Invalid()) > 0 || slices.ContainsFunc(v.Jobs, work.Job.Blank) {
 		return form.Errors{"": i18n.M("repair.error.hidden_price")}
 	}
-	// Add labour to the line prices and clear the hourly rate, so that erased prices cannot be recalculated.
-	v.Lines, v.Rate, v.Decision = v.PricedLines(), "", Decision{}
-	v.Order = cmp.Or(v.Order, v.CreatedAt.In(tx.Zone).Format("060102")+"-"+v.ID[len(v.ID)-5:])
+	if err := v.waiveApproval(tx.Tx, by); err != nil {
+		return err
+	}
+	if v.BillVersion = 0; v.Chargeable() {
+		v.BillVersion = v.Revision
+	}
 	readingOut, err := signOdometerWork(tx, by, v)
 	if err != nil {
 		return err
@@ -136,27 +171,33 @@ func (s *Service) signWork(tx *submit.Tx, by authz.Principal, v *Visit, review *
 	if entry.Attachments, err = attachments.Unsigned(tx.Tx, v.ID); err != nil {
 		return err
 	}
+	if entry.Refs, err = comebackRefs(tx.Tx, v); err != nil {
+		return err
+	}
 	v.State, v.Account = Closed, by.Account
 	if v.WorkID, err = v.signStep(tx, by, WorkStep, "visit.work_recorded", entry); err != nil {
 		return err
 	}
-	// Name each step after its content rather than its position, because the lines may have changed since a refused
-	// attempt.
-	occurrences := map[[sha256.Size]byte]int{}
-	for _, entry := range v.componentEntries() {
-		digest := sha256.Sum256(entry.Body.Bytes())
-		occurrences[digest]++
-		step := fmt.Sprintf("/component-%d-%x", occurrences[digest], digest[:8])
-		if _, err := v.signOnce(tx, by, step, "visit.component_recorded", entry); err != nil {
+	if err := errors.Join(v.noteCommitments(*v.Work()), v.note(tx.Tx, Event{Account: by.Account, Kind: "closed"})); err != nil {
+		return err
+	}
+	for _, c := range v.components() {
+		if _, err := v.signOnce(tx, by, c.step, "visit.component_recorded", c.Entry); err != nil {
 			return err
 		}
 	}
-	if slices.ContainsFunc(v.Lines, func(line Line) bool { return line.Campaign != "" }) {
+	if slices.ContainsFunc(v.Done(), func(job work.Job) bool { return job.Campaign != "" }) {
 		if err := s.jobs.Enqueue(tx.Tx, remedyJob, v.ID); err != nil {
 			return err
 		}
 	}
 	return s.closeEarlierVisits(tx, by, v)
+}
+
+// comebackRefs returns the leaf hash of the earlier order's work, if the order is a comeback.
+func comebackRefs(tx *store.Tx, v *Visit) ([]string, error) {
+	return store.All(tx, store.Column[string], `SELECT leaf FROM visits o JOIN records r ON r.id = work_id
+		WHERE o.id = ? AND o.vehicle = ? AND r.state = 'accepted'`, v.Comeback, v.Vehicle)
 }
 
 // signOnce signs the record for a step and returns its leaf hash. It skips signing if the log accepted that step
@@ -201,7 +242,7 @@ func (s *Service) closeEarlierVisits(tx *submit.Tx, by authz.Principal, v *Visit
 		if err != nil {
 			return err
 		}
-		if !earlier.Closable() || earlier.Notes != "" {
+		if !earlier.Closable() || earlier.Notes != "" || earlier.HasDeclined() {
 			continue
 		}
 		earlier.State = Closed

@@ -12,6 +12,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -122,7 +123,7 @@ func signRemedies(tx *submit.Tx, id string, history *readmodel.History) (changed
 		return false, v.Outcome.Err() // sending the refused work again also restarts this job
 	}
 	for _, recall := range history.RecallsToRemedy(v.Work().Leaf) {
-		i := slices.IndexFunc(v.Lines, func(line Line) bool { return line.Campaign == recall.Campaign })
+		i := slices.IndexFunc(v.Done(), func(job work.Job) bool { return job.Campaign == recall.Campaign })
 		step := "/recall-" + recall.Published
 		earlier := v.stepRecord(step)
 		overtaken := earlier != nil && earlier.State == submit.Refused && !bytes.Contains(earlier.Note, []byte(recall.Last))
@@ -141,7 +142,7 @@ func signRemedies(tx *submit.Tx, id string, history *readmodel.History) (changed
 			return false, err
 		}
 		entry := submit.Entry{Type: rectype.RecallRemedied, Vehicle: v.Vehicle, Campaign: recall.Campaign, Body: jcs.Make(
-			text("case", recall.Published), text("op_code", cmp.Or(v.Lines[i].Operation, recall.Campaign)),
+			text("case", recall.Published), text("op_code", cmp.Or(v.Done()[i].Operation, recall.Campaign)),
 			text("prev", recall.Last), text("reading_ref", v.ReadingLeaf()),
 		)}
 		closer := authz.Principal{Account: v.Work().Account, Role: authz.Workshop}

@@ -19,7 +19,10 @@ type Row struct {
 	Work                                             string // the first line of work, or else the notes
 	Flagged                                          bool
 	OpenRecall                                       bool // set only for a booking, so that staff can plan the remedy
-	Declined                                         bool // the customer declined the estimate, and staff have not moved the order on
+	Declined                                         bool // the customer declined work, and staff have not moved the order on
+	Late                                             bool // edits arrived after the order was closed
+	Invoicing                                        Invoicing
+	Appointment                                      string // see Visit.Appointment
 }
 
 // Path returns the URL path of the order's page.
@@ -38,10 +41,12 @@ const (
 		SELECT id FROM records INDEXED BY records_outstanding WHERE state <> 'accepted' AND state = 'refused')`
 	isListedVehicle = "o.vehicle IN (SELECT value FROM json_each(?))"
 	dueDay          = "coalesce(nullif(expected, ''), 'never')"
-	// rowJoins selects the vehicle's present customer for an order that can still change, and otherwise the customer
-	// for whom the work was done.
+	// rowJoins selects the order's customer as loadUnchecked does.
 	rowJoins = ` LEFT JOIN vehicles v ON v.vin = o.vehicle LEFT JOIN registrations r ON r.vehicle = v.id
-		LEFT JOIN customers c ON c.id = CASE WHEN state = 'closed' THEN o.customer WHEN v.has_customer THEN r.customer END`
+		LEFT JOIN customers c ON c.id = coalesce(o.customer, CASE WHEN state <> 'closed' AND input ->> 'assigned' IS NULL
+			AND v.has_customer AND v.owner_changed_at <= o.created_at THEN r.customer END)`
+	// isUnbilled is the condition of the index visits_unbilled.
+	isUnbilled  = "bill_version <> billed_version"
 	vehicleName = "coalesce(nullif(v.name, ''), o.vehicle_name)"
 )
 
@@ -58,6 +63,7 @@ func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Qu
 	}
 	query := store.Query{
 		Select: `o.id, state, stage, expected, flagged, coalesce(input ->> 'order', ''), o.vehicle, decision,
+			time, appointment, bill_version, billed_version, input -> 'late' IS NOT NULL,
 			coalesce((SELECT facts -> '$.recalls[0]' NOTNULL FROM vehicle_facts WHERE vin = o.vehicle AND stage = 'booked'), 0),
 			coalesce(input ->> '$.lines[0].work', input ->> 'notes', ''), ` + vehicleName + ", " + plate + ", " + customer,
 		From: from + rowJoins, Where: inScope + " AND " + condition + " AND " + notRefused, Args: append(scopeArgs, args...),
@@ -71,10 +77,12 @@ func rowQuery(by authz.Principal, from, condition string, args ...any) (store.Qu
 }
 
 func scanRow(row store.Row) (r Row, err error) {
-	var decision Decision
-	err = row.Scan(&r.ID, &r.State, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, store.JSON(&decision),
+	var decided summary
+	var bill, billed int64
+	err = row.Scan(&r.ID, &r.State, &r.Stage, &r.Expected, &r.Flagged, &r.Order, &r.Vehicle, store.JSON(&decided),
+		&r.Time, &r.Appointment, &bill, &billed, &r.Late,
 		&r.OpenRecall, &r.Work, &r.VehicleName, &r.Plate, &r.Customer)
-	r.Declined = decision.Declined() && r.Stage == Diagnosing
+	r.Declined, r.Invoicing = decided.Declined && r.Stage == Diagnosing, invoicing(bill, billed)
 	return r, err
 }
 
@@ -89,6 +97,10 @@ type ListFilter struct {
 	Vehicles []string // the VINs that the search index finds for Text
 	Sort     store.Sort
 	After    string
+
+	// Only Archived uses these fields.
+	Customer int64
+	Limit    int // 0 for the usual page size
 }
 
 // InWorkshop returns a page of the orders that are booked, open or ready for collection, by default newest first.
@@ -116,8 +128,7 @@ func (s *Service) DueFirst(ctx context.Context, by authz.Principal, stages []Sta
 
 // Troubled returns the current orders that are flagged or whose estimate was declined, with those due first.
 func (s *Service) Troubled(ctx context.Context, by authz.Principal, limit int) (store.Page[Row], error) {
-	return s.firstCurrent(ctx, by, limit, `(flagged OR state = 'open' AND stage = 'diagnosing'
-		AND decision ->> 'revision' > 0 AND decision ->> 'approved' IS NULL)`)
+	return s.firstCurrent(ctx, by, limit, `(flagged OR state = 'open' AND stage = 'diagnosing' AND decision ->> 'declined')`)
 }
 
 // firstCurrent chooses the orders from the index visits_board, and reads only their rows. The condition must use only
@@ -156,30 +167,44 @@ func (s *Service) CountByStage(ctx context.Context, by authz.Principal) (counts 
 	return counts, err
 }
 
-// Finished returns a page of the orders that have left the workshop or were cancelled, newest first. A filter with a
-// text selects the orders of its Vehicles.
-func (s *Service) Finished(ctx context.Context, by authz.Principal, f ListFilter) (store.Page[Row], error) {
-	query, _, err := rowQuery(by, "visits o", "state = 'closed' AND stage <> 'ready'")
+// Archive selects orders regardless of their stage.
+type Archive string
+
+// The selections.
+const (
+	AllOrders      Archive = "all"
+	FinishedOrders Archive = "finished"     // those that have left the workshop or were cancelled
+	UnbilledOrders Archive = "not_invoiced" // closed ones whose invoice is missing or outdated
+	LateOrders     Archive = "late"         // closed ones with edits that arrived afterwards
+)
+
+var archives = map[Archive]struct{ from, where string }{
+	AllOrders:      {"visits o", "stage <> ''"},
+	FinishedOrders: {"visits o", "state = 'closed' AND stage <> 'ready'"},
+	UnbilledOrders: {"visits o INDEXED BY visits_unbilled", isUnbilled},
+	LateOrders:     {"visits o INDEXED BY visits_late", "input -> 'late' IS NOT NULL"},
+}
+
+// Valid reports whether a is one of the selections.
+func (a Archive) Valid() bool { return archives[a].from != "" }
+
+// Archived returns a page of a selection, newest first. A filter with a text selects the orders of its Vehicles, and a
+// filter with a customer selects that customer's orders.
+func (s *Service) Archived(ctx context.Context, by authz.Principal, selection Archive, f ListFilter) (store.Page[Row], error) {
+	query, _, err := rowQuery(by, archives[selection].from, archives[selection].where)
 	if err != nil {
 		return store.Page[Row]{}, err
 	}
 	if f.Text != "" {
 		query.Where, query.Args = query.Where+" AND "+isListedVehicle, append(query.Args, store.JSON(&f.Vehicles))
 	}
-	query.After = f.After
-	return s.rows(ctx, query)
-}
-
-// LatestOfCustomer returns a customer's newest orders.
-func (s *Service) LatestOfCustomer(ctx context.Context, by authz.Principal, customer int64, limit int) (store.Page[Row], error) {
-	if err := by.Require(authz.ViewCustomers); err != nil {
+	if f.Customer != 0 {
+		query.Where += " AND o.customer IN (SELECT id FROM customers WHERE id = ? OR merged_into = ?)"
+		query.Args, err = append(query.Args, f.Customer, f.Customer), by.Require(authz.ViewCustomers)
+	}
+	if query.After, query.Limit = f.After, f.Limit; err != nil {
 		return store.Page[Row]{}, err
 	}
-	query, _, err := rowQuery(by, "visits o INDEXED BY visits_by_customer", "o.customer = ? AND stage <> ''", customer)
-	if err != nil {
-		return store.Page[Row]{}, err
-	}
-	query.Limit = limit
 	return s.rows(ctx, query)
 }
 

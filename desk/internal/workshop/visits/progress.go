@@ -3,8 +3,10 @@ package visits
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
@@ -13,6 +15,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/logclient"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/node/client"
 	"github.com/milepost-log/milepost/record"
@@ -59,28 +62,35 @@ type Progress struct {
 	// Expected is an optional date in the form YYYY-MM-DD. It is the appointment date of a booked order, and the
 	// expected completion date in later stages.
 	Expected string
+	Time     string // optional time of day on that date, as HH:MM
 }
 
 // SetProgress changes an order's progress. It fails if someone else has changed the progress since the user loaded
-// the page. Invalid input is reported as form.Errors.
-func (s *Service) SetProgress(ctx context.Context, by authz.Principal, id string, seen, next Progress) error {
+// the page. Invalid input is reported as form.Errors. So is a booking that the diary has no room for, unless
+// overbook is set.
+func (s *Service) SetProgress(ctx context.Context, by authz.Principal, id string, seen, next Progress, overbook bool) error {
 	return s.commit(ctx, id, func(tx *submit.Tx) error {
 		v, err := load(tx.Tx, by, id)
 		switch {
 		case err != nil, v.Progress == next:
 			return err
-		case v.Progress != seen, !slices.Contains(v.Stages(), next.Stage):
+		case v.Stage != seen.Stage, v.Expected != seen.Expected, !slices.Contains(v.Stages(), next.Stage):
 			return errChanged
 		case !checkDay(next.Expected).IsZero(), next.Stage == Booked && next.Expected == "":
 			return form.Errors{"expected": i18n.M("repair.error.day")}
-		case next.Stage == AwaitingApproval && v.Bill().Gross.IsZero():
-			return form.Errors{"stage": i18n.M("repair.error.no_estimate")}
+		case !checkTime(next.Time).IsZero():
+			return form.Errors{"time": checkTime(next.Time)}
 		}
-		switch next.Stage {
-		case Cancelled:
+		switch {
+		case next.Stage == Cancelled:
 			v.State = Closed
-		case AwaitingApproval:
-			v.Decision = Decision{}
+		case next.Stage == Booked:
+			err = checkMove(tx.Tx, v, next, overbook)
+		case next.Stage == AwaitingApproval && v.Stage != AwaitingApproval:
+			err = v.prepareEstimate(tx.Tx, by)
+		}
+		if err != nil {
+			return err
 		}
 		if err := v.audit(tx.Tx, by, "visit.progress_changed"); err != nil {
 			return err
@@ -89,15 +99,42 @@ func (s *Service) SetProgress(ctx context.Context, by authz.Principal, id string
 	})
 }
 
+// setProgress changes the progress and the diary, and reports whether the progress differs.
+func (v *Visit) setProgress(tx *store.Tx, account int64, next Progress) (changed bool, err error) {
+	if next.Expected == "" {
+		next.Time = ""
+	}
+	previous := v.Progress
+	if v.Progress = next; next.Stage == Booked {
+		v.Appointment = strings.TrimSpace(next.Expected + " " + next.Time)
+	}
+	if previous == next {
+		return false, nil
+	}
+	event := Event{Account: account, Kind: string(next.Stage), Work: strings.TrimSpace(next.Expected + " " + next.Time)}
+	switch {
+	case previous.Stage == next.Stage:
+		event.Kind = "moved"
+	case next.Stage == Diagnosing && (previous.Stage == "" || previous.Stage == Booked):
+		event.Kind = "checked_in"
+	case next.Stage == AwaitingApproval:
+		event.Amount = v.Estimate().Gross
+	}
+	// A new order must be stored before its first event.
+	return true, errors.Join(Put(tx, v), v.note(tx, event))
+}
+
 // advance stores a visit with the given progress, and reports any change to the log and to OnProgress.
 // The hooks may change the stored visit again, so the caller must not store v afterwards.
 func (s *Service) advance(tx *submit.Tx, by authz.Principal, v *Visit, next Progress) error {
-	changed := v.Progress != next
-	v.Progress = next
+	changed, err := v.setProgress(tx.Tx, by.Account, next)
+	if err != nil {
+		return err
+	}
 	if err := publishProgress(tx, by, v); err != nil {
 		return err
 	}
-	if err := Put(tx.Tx, v); err != nil || !changed {
+	if err := s.put(tx.Tx, v); err != nil || !changed {
 		return err
 	}
 	return s.notify(tx.Tx, v)
@@ -116,8 +153,11 @@ func (s *Service) notify(tx *store.Tx, v *Visit) error {
 	return nil
 }
 
-// progressSetting names a setting that caches whether the log's rules allow progress records.
-const progressSetting = "visits.progress_enabled"
+// These settings cache whether the log's rules allow progress records and corrections.
+const (
+	progressSetting    = "visits.progress_enabled"
+	correctionsSetting = "visits.corrections_enabled"
+)
 
 // commit runs a transaction that may sign records for a visit, then waits briefly for the log.
 func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) error) error {
@@ -132,7 +172,10 @@ func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) 
 	err := s.Submit.Transact(ctx, func(tx *submit.Tx) error {
 		if rules != nil && len(rules.Types) > 0 {
 			enabled := slices.Contains(rules.Types, rectype.ServiceProgress)
-			if err := tx.SetSetting(progressSetting, strconv.FormatBool(enabled)); err != nil {
+			correctable := slices.Contains(rules.Types, rectype.CorrectionAmended) && slices.Contains(rules.Types, rectype.CorrectionWithdrawn)
+			err := errors.Join(tx.SetSetting(progressSetting, strconv.FormatBool(enabled)),
+				tx.SetSetting(correctionsSetting, strconv.FormatBool(correctable)))
+			if err != nil {
 				return err
 			}
 		}
@@ -187,7 +230,7 @@ func (v *Visit) progressBody(known []string) jcs.Value {
 	if !v.Stage.final() {
 		body = withText(body, "expected", v.Expected)
 	}
-	if checkPermanent(v.Order, maxNumberBytes, known).IsZero() {
+	if work.CheckPermanent(v.Order, work.MaxNumberBytes, known).IsZero() {
 		body = withText(body, "order_no", v.Order)
 	}
 	var codes []string

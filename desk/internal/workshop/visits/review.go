@@ -24,9 +24,13 @@ import (
 // Review is the result of validating a visit's input and comparing it with the log.
 type Review struct {
 	*Visit
-	Errors    form.Errors
-	Warnings  []Warning
-	Reminders []i18n.Message // set by ReviewClosing
+	Errors   form.Errors
+	Warnings []Warning
+
+	// ReviewClosing sets the following fields.
+	Reminders  []i18n.Message
+	Unpriced   bool // see work.Sheet.Unpriced
+	Unapproved bool // the order cannot be closed until its estimate is decided
 
 	History    *readmodel.History // nil if the vehicle's history is empty, unavailable or not readable
 	Recalls    []readmodel.Recall
@@ -35,14 +39,17 @@ type Review struct {
 	Offline    bool
 	KeyUnknown bool // the log would refuse the user's signature
 
-	known []string // the customer's contact details
-	now   time.Time
+	Context
+
+	numberTaken bool
+	known       []string // the customer's contact details
+	now         time.Time
 }
 
 // Warning is a possible mistake that must be shown to the user before a reading is signed.
 type Warning struct {
 	Code    string // warning code, which the signed reading lists as confirmed
-	Field   string // "vin" or "km"
+	Field   string // "vin", "km" or "expected"
 	Message i18n.Message
 	Token   string // acknowledges the warning for this vehicle and mileage only
 
@@ -53,15 +60,6 @@ type Warning struct {
 func (r *Review) blocks(acknowledged []string) bool {
 	return len(r.Errors) > 0 || r.KeyUnknown ||
 		slices.ContainsFunc(r.Warnings, func(w Warning) bool { return !slices.Contains(acknowledged, w.Token) })
-}
-
-// forBooking adapts the review to a booking, which requires an appointment date instead of a mileage.
-func (r *Review) forBooking() {
-	delete(r.Errors, "km")
-	r.Warnings = nil
-	if problem := checkAppointment(r.Day, r.now); r.Stage == "" && !problem.IsZero() {
-		r.Errors["expected"] = problem
-	}
 }
 
 // PlanOperations returns the sorted operations that the form offers. These are the operations in the vehicle's
@@ -89,6 +87,9 @@ func (s *Service) Review(ctx context.Context, by authz.Principal, v *Visit) (*Re
 		return nil, err
 	}
 	r.validate(by)
+	if err := s.DB.View(ctx, r.checkNumber); err != nil {
+		return nil, err
+	}
 	if v.Vehicle == "" || v.Reading() != nil {
 		return r, nil
 	}
@@ -101,10 +102,10 @@ func (s *Service) LookUp(ctx context.Context, by authz.Principal, v *Visit) (*Re
 	if err := by.RequireVehicle(authz.EnterVisits, v.Vehicle); err != nil {
 		return nil, err
 	}
-	v.Currency, v.Unit = s.currency(ctx), cmp.Or(v.Unit, s.defaultUnit(ctx))
+	v.Currency, v.Unit = cmp.Or(v.Currency, s.currency(ctx)), cmp.Or(v.Unit, s.defaultUnit(ctx))
 	r := &Review{Visit: v, Offline: s.Log.Offline(), now: s.DB.Now()}
-	if v.Vehicle == "" {
-		return r, nil
+	if err := s.DB.View(ctx, func(tx *store.Tx) error { return s.loadContext(tx, by, r) }); err != nil || v.Vehicle == "" {
+		return r, err
 	}
 	// Do not contact the nodes during a known outage, to avoid waiting for timeouts. The read model keeps polling
 	// and detects the end of the outage.
@@ -144,6 +145,12 @@ func (r *Review) validate(by authz.Principal) {
 	}
 	if by.Can(authz.EditCustomers) {
 		maps.Copy(r.Errors, r.checkIn().Validate())
+		if r.Question.Open() {
+			r.Errors["role"] = i18n.M("repair.error.role")
+		}
+	}
+	if r.Comeback != "" && !slices.ContainsFunc(r.Earlier, func(order *Visit) bool { return order.ID == r.Comeback }) {
+		r.Errors["comeback"] = i18n.M("repair.error.comeback")
 	}
 }
 

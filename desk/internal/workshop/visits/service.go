@@ -15,10 +15,9 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
-	"github.com/milepost-log/milepost/internal/scalar"
 )
 
-// Service manages visits. All fields but OnProgress are required.
+// Service manages visits. The hooks OnProgress, Stock and StandardVAT are optional.
 type Service struct {
 	DB          *store.DB
 	Log         *logclient.Client
@@ -33,6 +32,9 @@ type Service struct {
 
 	// OnProgress is called in the transaction that changes an order's stage or expected date.
 	OnProgress []func(*store.Tx, *Visit) error
+	Stock      Stock
+	// StandardVAT returns the business's standard VAT rate in hundredths of a per cent, or 0 if it is not set.
+	StandardVAT func(*store.Tx) (int64, error)
 
 	jobs *jobs.Queue
 }
@@ -48,17 +50,9 @@ func (s *Service) Available(ctx context.Context) bool {
 	return len(kinds) == 0 || slices.Contains(kinds, "DLR")
 }
 
-// DefaultDetails returns the initial details of a new order: the rates that were used last.
-func (s *Service) DefaultDetails(ctx context.Context, by authz.Principal) (details Details, err error) {
-	if by.Can(authz.ViewPrices) {
-		err = s.DB.View(ctx, details.loadDefaultRates)
-	}
-	return details, err
-}
-
 // Begin returns a draft with a new ID. It is stored once the user enters something.
 func (s *Service) Begin(ctx context.Context, vin string) *Visit {
-	return &Visit{ID: s.NewEditor(), State: Draft, Input: Input{VIN: vin, Unit: s.defaultUnit(ctx)}}
+	return &Visit{ID: s.NewEditor(), State: Draft, Base: EmptyBase, Input: Input{VIN: vin, Unit: s.defaultUnit(ctx)}}
 }
 
 func (s *Service) defaultUnit(ctx context.Context) string {
@@ -93,13 +87,20 @@ func (s *Service) Get(ctx context.Context, by authz.Principal, id string) (*Visi
 // redact removes the data that the user may not see.
 func (v *Visit) redact(by authz.Principal) *Visit {
 	if !by.Can(authz.ViewCustomers) {
-		v.Contact = Contact{}
+		v.Contact, v.Driver = Contact{}, ""
 	}
 	if !by.Can(authz.ViewPrices) {
-		v.Rate, v.Decision.Gross = "", scalar.Amount{}
-		for i := range v.Lines {
-			v.Lines[i].Price, v.Lines[i].PriceErased = "", false
+		if v.Redact(); v.Late != nil {
+			v.Late.Redact()
 		}
+	}
+	for i, conflict := range v.Conflicts {
+		if !conflict.visibleTo(by) {
+			v.Conflicts[i].Value, v.Conflicts[i].Hidden = "", true
+		}
+	}
+	if v.Base = EmptyBase; v.Revision > 0 {
+		v.Base = v.baseline(by).String()
 	}
 	return v
 }

@@ -3,29 +3,44 @@ package visits
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
-	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
-	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
-	"github.com/milepost-log/milepost/desk/internal/register/customers"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
+	"github.com/milepost-log/milepost/internal/scalar"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/importer"
 )
 
 const columns = "id, revision, editor, state, account, created_at, split_from, vehicle, vehicle_name, mileage, " +
 	"corrected, input, coalesce(reading_id, 0), coalesce(work_id, 0), stage, expected, decision, flagged, " +
-	"coalesce(customer, 0), coalesce(booked_by, 0)"
+	"coalesce(customer, 0), coalesce(booked_by, 0), time, appointment, bill_version, billed_version"
+
+// summary is the column "decision". Its first fields hold an earlier release's single decision about the whole order.
+type summary struct {
+	Approved bool          `json:"approved,omitempty"`
+	Gross    scalar.Amount `json:"gross,omitzero"`
+	Declined bool          `json:"declined,omitempty"` // lets lists find the orders with a declined job
+}
 
 func scan(row store.Row) (*Visit, error) {
-	v := new(Visit)
-	return v, row.Scan(&v.ID, &v.Revision, &v.editor, &v.State, &v.Account, &v.CreatedAt, &v.SplitFrom, &v.Vehicle,
+	v, decided := new(Visit), summary{}
+	err := row.Scan(&v.ID, &v.Revision, &v.editor, &v.State, &v.Account, &v.CreatedAt, &v.SplitFrom, &v.Vehicle,
 		&v.VehicleName, &v.Odometer, &v.Corrected, store.JSON(&v.Input), &v.ReadingID, &v.WorkID,
-		&v.Stage, &v.Expected, store.JSON(&v.Decision), &v.Flagged, &v.Customer, &v.BookedBy)
+		&v.Stage, &v.Expected, store.JSON(&decided), &v.Flagged, &v.Customer, &v.BookedBy,
+		&v.Time, &v.Appointment, &v.BillVersion, &v.BilledVersion)
+	v.NumberJobs()
+	// An approval of the whole order covers each job, unless the total has risen since.
+	if bill := v.Bill(); decided.Approved && bill.Gross.Currency == decided.Gross.Currency &&
+		bill.Gross.Hundredths <= decided.Gross.Hundredths {
+		for _, job := range bill.Jobs {
+			v.Decide(job, work.Approved)
+		}
+	}
+	return v, err
 }
 
 // defaultStages supplies the stage for visits from the previous release, which did not store one.
@@ -34,27 +49,37 @@ var defaultStages = map[State]Stage{Open: Diagnosing, Closed: Collected}
 // Put inserts or replaces a visit's row without any checks. It is exported for migrations.
 func Put(tx *store.Tx, v *Visit) error {
 	v.Stage = cmp.Or(v.Stage, defaultStages[v.State])
-	input := v.Input
-	if v.WorkID != 0 {
-		// Drop empty lines, so that each stored line has the same index as in the signed record. The prices are now
-		// in the amounts table.
-		input.Lines = input.FilledLines()
-		for i := range input.Lines {
-			input.Lines[i].Price = ""
-		}
-	}
+	v.Assigned = v.Assigned || v.Customer != 0
 	return tx.Exec(`INSERT INTO visits (id, revision, editor, state, account, created_at, split_from, vehicle,
 			vehicle_name, mileage, corrected, input, reading_id, work_id, stage, expected, decision, flagged, customer,
-			booked_by)
+			booked_by, time, appointment, bill_version)
 		VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, nullif(?13, 0), nullif(?14, 0),
-			?15, ?16, ?17, ?18, nullif(?19, 0), nullif(?20, 0))
+			?15, ?16, ?17, ?18, nullif(?19, 0), nullif(?20, 0), ?21, ?22, ?23)
 		ON CONFLICT (id) DO UPDATE SET revision = ?2, editor = ?3, state = ?4, account = ?5, vehicle = ?8,
 			vehicle_name = ?9, mileage = ?10, corrected = ?11, input = ?12,
 			reading_id = excluded.reading_id, work_id = excluded.work_id,
-			stage = ?15, expected = ?16, decision = ?17, flagged = ?18, customer = excluded.customer`,
+			stage = ?15, expected = ?16, decision = ?17, flagged = ?18, customer = excluded.customer,
+			time = ?21, appointment = ?22, bill_version = ?23`,
 		v.ID, v.Revision, v.editor, v.State, v.Account, v.CreatedAt, v.SplitFrom, v.Vehicle,
-		v.VehicleName, v.Odometer, v.Corrected, store.JSON(&input), v.ReadingID, v.WorkID,
-		v.Stage, v.Expected, store.JSON(&v.Decision), v.Flagged, v.Customer, v.BookedBy)
+		v.VehicleName, v.Odometer, v.Corrected, store.JSON(&v.Input), v.ReadingID, v.WorkID,
+		v.Stage, v.Expected, store.JSON(&summary{Declined: v.HasDeclined()}), v.Flagged, v.Customer, v.BookedBy,
+		v.Time, v.Appointment, v.BillVersion)
+}
+
+// put stores a visit and adjusts the stock to its parts.
+func (s *Service) put(tx *store.Tx, v *Visit) error {
+	if err := Put(tx, v); err != nil {
+		return err
+	}
+	if v.State == Closed {
+		if err := tx.Exec(`DELETE FROM visit_editors WHERE visit = ?`, v.ID); err != nil {
+			return err
+		}
+	}
+	if s.Stock == nil {
+		return nil
+	}
+	return s.Stock.Supply(tx, v.ID, v.partsNeeded(), v.WorkID != 0)
 }
 
 // load returns a visit that the user may edit, with its records, files and prices.
@@ -85,27 +110,61 @@ func loadUnchecked(tx *store.Tx, id string) (*Visit, error) {
 	if v.Attachments, err = attachments.List(tx, id); err != nil {
 		return nil, err
 	}
-	return v, loadPrices(tx, v)
+	if v.Conflicts, err = loadConflicts(tx, id); err != nil {
+		return nil, err
+	}
+	if v.Stage != "" && v.State != Closed {
+		if v.Customer, err = LikelyCustomer(tx, v); err != nil {
+			return nil, err
+		}
+	}
+	return v, itemise(tx, v)
 }
 
-func loadPrices(tx *store.Tx, v *Visit) error {
-	work := v.record(v.WorkID)
-	if work == nil {
+// itemise converts an order that an earlier release closed. Such an order has one price for each job, which includes
+// its labour and is stored only with the signed record.
+func itemise(tx *store.Tx, v *Visit) error {
+	signed := v.record(v.WorkID)
+	if signed == nil || v.Itemised {
 		return nil
 	}
-	amounts, err := attachments.Amounts(tx, work.Leaf)
+	amounts, err := attachments.Amounts(tx, signed.Leaf)
 	if err != nil {
 		return err
 	}
-	signed, err := record.Open(work.Note)
-	if err != nil {
+	v.Jobs, v.Itemised = v.FilledJobs(), true
+	if err := v.noteCommitments(*signed); err != nil {
 		return err
 	}
-	for i, line := range signed.Body.Get("lines").List {
+	for i := range v.Jobs {
+		job := &v.Jobs[i]
+		job.Price, job.Decision.Verdict = "", work.Waived
 		for _, amount := range amounts {
-			if i < len(v.Lines) && amount.Commitment == line.Get(importer.CostField).Str {
-				v.Lines[i].Price, v.Lines[i].PriceErased = amount.Value, amount.State == attachments.Erased
+			if amount.Commitment == job.Commitment {
+				job.Price, job.PriceErased = amount.Value, amount.State == attachments.Erased
 			}
+		}
+		if job.Hours != "" && job.Price != "" {
+			job.Rate = "0"
+		}
+	}
+	return nil
+}
+
+// noteCommitments links each job to its cost in a signed visit or amendment.
+func (v *Visit) noteCommitments(signed submit.Record) error {
+	opened, err := record.Open(signed.Note)
+	if err != nil {
+		return err
+	}
+	body := opened.Body
+	if body.Has("replacement") {
+		body = body.Get("replacement")
+	}
+	lines := body.Get("lines").List
+	for i, job := range v.Done() {
+		if i < len(lines) {
+			v.Job(job.ID).Commitment = lines[i].Get(importer.CostField).Str
 		}
 	}
 	return nil
@@ -131,48 +190,4 @@ func begin(tx *store.Tx, id string, account int64) (*Visit, error) {
 		return nil, drafts.ErrInvalidForm
 	}
 	return &Visit{ID: id, State: Draft, Account: account, CreatedAt: tx.Now()}, nil
-}
-
-// EraseContactDetails clears the notes and unsaved contact details that match a customer's name, phone number or vehicles.
-func EraseContactDetails(tx *store.Tx, customer customers.Contact, vehicles []string) error {
-	err := tx.Exec(`UPDATE visits SET input = json_remove(input, '$.notes')
-		WHERE +customer IS NULL AND vehicle IN (SELECT value FROM json_each(?))`, store.JSON(&vehicles))
-	if err != nil {
-		return err
-	}
-	unsaved, err := store.All(tx, scan, `SELECT `+columns+` FROM visits WHERE input -> 'contact' IS NOT NULL`)
-	if err != nil {
-		return err
-	}
-	name, phone := search.Normalise(customer.Name), search.PhoneKey(customer.Phone)
-	for _, v := range unsaved {
-		samePhone := phone != "" && search.PhoneKey(v.Contact.Phone) == phone
-		if samePhone || search.Normalise(v.Contact.Name) == name || slices.Contains(vehicles, v.Vehicle) {
-			v.Contact, v.Notes = Contact{}, ""
-			if err := Put(tx, v); err != nil {
-				return err
-			}
-		}
-	}
-	return eraseMentions(tx, customer)
-}
-
-// Export adds an owner's bookings and visits to the download of personal data. It omits the notes, the approval and
-// the prices of a visit that has also had another customer, because they may be that person's.
-func Export(e *privacy.Export) error {
-	const own = customers.RecordsSQL
-	return e.CustomerRows("visits", `SELECT vehicle AS vin, created_at, nullif(input ->> 'order', '') AS "order",
-			nullif(stage, '') AS stage, nullif(expected, '') AS expected,
-			nullif(coalesce(corrected, mileage), 0) AS mileage, input ->> 'unit' AS unit,
-			(SELECT nullif(json_group_array(json(value)), '[]') FROM json_each(input, '$.lines')
-				WHERE value ->> 'work' IS NOT NULL) AS lines_json,
-			CASE WHEN sole THEN input ->> 'notes' END AS notes,
-			CASE WHEN sole THEN nullif(decision, '{}') END AS decision_json,
-			(SELECT nullif(json_group_array(value), '[]') FROM amounts a JOIN records r USING (leaf)
-				WHERE sole AND r.id = work_id AND a.state <> 'erased') AS prices_json
-		FROM (
-			SELECT *, coalesce(customer, ?1) IN `+own+` AND coalesce(booked_by, ?1) IN `+own+` AND NOT EXISTS (
-				SELECT 1 FROM visit_former_customers f WHERE f.visit = visits.id AND f.customer NOT IN `+own+`
-			) AS sole FROM visits WHERE customer IN `+own+` OR booked_by IN `+own+`
-		) ORDER BY id`)
 }

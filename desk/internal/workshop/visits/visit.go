@@ -9,7 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/submit"
-	"github.com/milepost-log/milepost/internal/scalar"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
 
 // State specifies how much of a visit is signed. Its values are stored.
@@ -22,15 +22,6 @@ const (
 	Closed State = "closed" // the work is signed, or the vehicle left without any work
 )
 
-// MaxLines is the number of work lines that a visit can have.
-const MaxLines = 50
-
-// Payers lists the log's codes for the party that pays for a line. The first is the default.
-var Payers = []string{"customer", "warranty", "campaign", "internal"}
-
-// PartOrigins lists the log's codes for the origin of a part, other than "unknown".
-var PartOrigins = []string{"oem", "aftermarket", "used"}
-
 // OdometerWork lists the log's codes for work that changes what the odometer shows.
 var OdometerWork = []string{"cluster_swapped", "replaced", "repaired", "reset", "unit_changed"}
 
@@ -41,11 +32,17 @@ type Input struct {
 	Unit    string  `json:"unit,omitempty"`  // KMT or SMI; applies unless Mileage names a unit
 	Order   string  `json:"order,omitempty"` // the garage's own order number
 	Contact Contact `json:"contact,omitzero"`
-	Lines   []Line  `json:"lines,omitempty"`
 
+	work.Sheet
 	Details
 	Operations []string `json:"operations,omitempty"` // completed operations of the service plan, sorted
-	Currency   string   `json:"currency,omitempty"`   // default currency for prices; set by the service
+
+	// The service sets the following fields.
+	Numbered string `json:"numbered,omitempty"` // the value of Order that was last accepted
+	Driver   string `json:"driver,omitempty"`   // name and phone number of the person who brought the vehicle
+	Assigned bool   `json:"assigned,omitempty"` // the order has had a customer, so it never adopts the vehicle's
+	Itemised bool   `json:"itemised,omitempty"` // false if an earlier release moved the prices to the signed record
+	Late     *Input `json:"late,omitempty"`     // the order with the edits that arrived after it was closed
 }
 
 // Contact is the personal data on the check-in form. It never reaches the log.
@@ -53,51 +50,14 @@ type Contact struct {
 	Plate string `json:"plate,omitempty"`
 	Name  string `json:"name,omitempty"`
 	Phone string `json:"phone,omitempty"`
+	Known string `json:"known,omitempty"` // ID of the existing customer whom staff chose for Name
+	Role  Role   `json:"role,omitempty"`  // needed if Name is not the expected customer
 }
 
 // Values returns the details that are not empty.
 func (c Contact) Values() []string {
 	return slices.DeleteFunc([]string{c.Plate, c.Name, c.Phone}, func(value string) bool { return value == "" })
 }
-
-// Line is one item of work.
-type Line struct {
-	Work string `json:"work,omitempty"`
-	Part string `json:"part,omitempty"`
-	// Price is the price as the user typed it. After signing, it includes labour and has the form "312.40 EUR".
-	Price    string `json:"price,omitempty"`
-	Pay      string `json:"pay,omitempty"` // one of Payers
-	Campaign string `json:"campaign,omitempty"`
-
-	Hours       string `json:"hours,omitempty"`
-	Operation   string `json:"operation,omitempty"` // the manufacturer's operation code
-	Origin      string `json:"origin,omitempty"`    // origin of the parts: one of PartOrigins, or empty
-	ControlUnit string `json:"control_unit,omitempty"`
-	Version     string `json:"version,omitempty"` // software version installed on ControlUnit
-
-	PriceErased bool `json:"-"`
-}
-
-// Empty reports whether nothing was entered in the line.
-func (l Line) Empty() bool { return l == Line{Pay: l.Pay, Origin: l.Origin} }
-
-// Labour returns the hours worked.
-func (l Line) Labour() i18n.Hundredths {
-	hours, _ := parseHundredths(l.Hours, maxHours)
-	return i18n.Hundredths(hours)
-}
-
-// Amount returns the price of a line from Input.PricedLines, or the zero amount.
-func (l Line) Amount() scalar.Amount {
-	amount, _ := scalar.ParseAmount(l.Price, "")
-	return amount
-}
-
-// FilledLines returns a copy of the lines without the empty ones.
-func (in Input) FilledLines() []Line { return slices.DeleteFunc(slices.Clone(in.Lines), Line.Empty) }
-
-// HasWork reports whether any line is filled in.
-func (in Input) HasWork() bool { return len(in.FilledLines()) > 0 }
 
 // Distance formats a typed mileage.
 func (in Input) Distance(typed string) i18n.Message {
@@ -107,15 +67,10 @@ func (in Input) Distance(typed string) i18n.Message {
 	return i18n.Raw(typed)
 }
 
-// HasRecall reports whether a line carries out a recall campaign.
-func (in Input) HasRecall(campaign string) bool {
-	return slices.ContainsFunc(in.Lines, func(line Line) bool { return line.Campaign == campaign })
-}
-
 // HasOperation reports whether the order includes an operation of the service plan.
 func (in Input) HasOperation(code string) bool {
 	return slices.Contains(in.Operations, code) ||
-		slices.ContainsFunc(in.Lines, func(line Line) bool { return line.Operation == code })
+		slices.ContainsFunc(in.Done(), func(job work.Job) bool { return job.Operation == code })
 }
 
 // needsWork reports whether the input has details that cannot be submitted without at least one work line.
@@ -123,12 +78,15 @@ func (in Input) needsWork() bool {
 	return len(in.Operations) > 0 || in.OdometerWork+in.OdometerAfter+in.NextDay+in.NextMileage != ""
 }
 
-func (in Input) sameDetails(other Input) bool {
-	return in.Order == other.Order && in.Details == other.Details && slices.Equal(in.Operations, other.Operations)
+// empty reports whether the input has nothing but a vehicle, which is not worth a draft.
+func (in Input) empty() bool {
+	return in.Mileage+in.Order+in.Notes+in.Day+in.Clock == "" && in.Contact == Contact{} &&
+		len(in.FilledJobs()) == 0 && !in.needsWork()
 }
 
-func (in Input) empty() bool {
-	return in.VIN+in.Mileage+in.Order+in.Notes == "" && in.Contact == Contact{} && !in.HasWork() && !in.needsWork()
+func (in Input) clone() Input {
+	in.Sheet, in.Operations = in.Sheet.Clone(), slices.Clone(in.Operations)
+	return in
 }
 
 // Visit is a vehicle's stay at the workshop, and its repair order.
@@ -148,8 +106,9 @@ type Visit struct {
 	Corrected   *int64 // replaces Odometer after a correction
 
 	Progress
-	Decision Decision
-	Customer int64 // ID of the vehicle's customer when the order was last saved; 0 if unknown or erased
+	Appointment string // "YYYY-MM-DD HH:MM" of the booking or arrival; the time is optional
+
+	Customer int64 // ID of the customer who ordered the work and is invoiced; 0 if unknown or erased
 	BookedBy int64 // ID of the client that booked on the portal; 0 if there is none, or after erasure
 	// Flagged is true if the vehicle was checked in during an outage, and the log later revealed a theft or a
 	// conflicting mileage.
@@ -157,10 +116,20 @@ type Visit struct {
 
 	ReadingID, WorkID int64 // IDs of the signed records; 0 until signed
 
+	// BillVersion changes whenever a closed order's invoice would change, and is 0 if there is nothing to invoice.
+	// BilledVersion is its value when the invoice in force was issued, and 0 if there is none.
+	BillVersion, BilledVersion int64
+
 	// The following fields are empty when the visit is loaded as part of a list.
 	Outcome     submit.Outcome
 	Attachments []attachments.Attachment
 	EnteredBy   string // name of Account; empty if the account is closed
+	Conflicts   []Conflict
+
+	// Base describes the stored values that the user can see; see Edit.Base.
+	Base string
+	// Behind is true after an edit if the order has a colleague's changes that the user's page does not show.
+	Behind bool
 
 	editor string // see Edit.Editor
 }
@@ -206,14 +175,14 @@ func (v *Visit) stepRecord(step string) *submit.Record {
 // OnlyArrival reports whether nothing but the vehicle and its mileage has been entered.
 func (v *Visit) OnlyArrival() bool {
 	rest := v.Input
-	rest.VIN, rest.Mileage = "", ""
+	rest.Mileage = ""
 	return rest.empty() && len(v.Attachments) == 0
 }
 
 // DraftBooking reports whether the visit is a booking that has not been saved yet.
 func (v *Visit) DraftBooking() bool { return v.Stage == "" && v.Purpose == string(Book) }
 
-// Editable reports whether the order's content can still change.
+// Editable reports whether the order's content can change without an amendment.
 func (v *Visit) Editable() bool { return v.Work() == nil && v.Stage != Cancelled }
 
 // ReadingLeaf returns the leaf hash of Reading, or "".
@@ -254,3 +223,28 @@ func (v *Visit) UnsentFiles() (files []attachments.Attachment) {
 func (v *Visit) Closable() bool {
 	return v.State == Open && !v.HasWork() && !v.needsWork() && len(v.UnsentFiles()) == 0
 }
+
+// Invoicing is the state of a closed order's invoice.
+type Invoicing string
+
+// The states of invoicing. The empty value means that the order is open, or has nothing to invoice.
+const (
+	NotInvoiced Invoicing = "due"
+	Invoiced    Invoicing = "issued"
+	Outdated    Invoicing = "outdated" // the order was amended after its invoice
+)
+
+func invoicing(bill, billed int64) Invoicing {
+	switch {
+	case billed == 0 && bill == 0:
+		return ""
+	case billed == 0:
+		return NotInvoiced
+	case billed == bill:
+		return Invoiced
+	}
+	return Outdated
+}
+
+// Invoicing returns the state of the order's invoice.
+func (v *Visit) Invoicing() Invoicing { return invoicing(v.BillVersion, v.BilledVersion) }

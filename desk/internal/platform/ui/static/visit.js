@@ -1,4 +1,4 @@
-// The check-in form: saves a draft and shows the server's checks while the user types, and uploads photos.
+// The repair order's form: saves a draft and shows the server's checks while the user types, and uploads photos.
 if (document.getElementById('visit')) {
   const form = document.getElementById('visit');
   const photos = document.getElementById('photos');
@@ -43,17 +43,21 @@ if (document.getElementById('visit')) {
     if (button.name === 'km') {
       document.getElementById('km').value = button.value;
       document.getElementById('km').focus();
-    } else if (button.name === 'more' || button.name === 'recall') {
-      const current = form.querySelectorAll('#lines .work-line');
-      page.querySelectorAll('#lines .work-line').forEach((line, i) => {
-        const campaign = (row) => row.querySelector('[name^=campaign]').value;
-        if (!current[i]) document.getElementById('lines').append(line);
-        else if (campaign(line) !== campaign(current[i])) current[i].replaceWith(line);
-        else return;
-        line.querySelector('input').focus();
+    } else if (button.name === 'expand') {
+      const filled = page.getElementById(button.value)?.querySelectorAll('input, select') ?? [];
+      document.getElementById(button.value).querySelectorAll('input, select').forEach((field, i) => {
+        if (filled[i] && !field.value) field.value = filled[i].value;
       });
     }
   };
+
+  // Once the draft is stored, reloading the page must open it instead of posting it again or starting another.
+  const showAddress = () => {
+    if (['/visit', '/visit/check'].includes(location.pathname) && form.elements.revision.value !== '0') {
+      history.replaceState(null, '', `/visit/${form.elements.id.value}?go=on`);
+    }
+  };
+  showAddress();
 
   const postDraft = async (button) => {
     const editsSent = edits;
@@ -74,10 +78,11 @@ if (document.getElementById('visit')) {
     if (editsSent === edits) form.dataset.kept = 'yes';
     if (button) applyButton(page, button);
     // A warning that appears after Save was pressed must not count as seen.
-    if (!deferredSubmit) replaceRegions(page, [...liveRegions, 'attachments']);
-    if (location.pathname === '/visit' && form.elements.revision.value !== '0') {
-      history.replaceState(null, '', '/visit/' + form.elements.id.value);
+    if (!deferredSubmit) {
+      const marked = [...document.querySelectorAll('[data-live]')].map((region) => region.id);
+      replaceRegions(page, [...liveRegions, ...marked, 'attachments']);
     }
+    showAddress();
   };
 
   const check = (button) => {
@@ -96,13 +101,17 @@ if (document.getElementById('visit')) {
     timer = setTimeout(check, draftDelay);
   });
 
+  form.addEventListener('change', ({ target }) => {
+    if (target.list?.id === 'catalogue') check({ name: 'expand', value: target.closest('.part-line').id });
+  });
+
   addEventListener('pagehide', () => {
     if (edits && !form.dataset.kept && !form.dataset.sent) navigator.sendBeacon('/visit/check', textFields(form));
   });
 
   form.addEventListener('submit', (event) => {
     clearTimeout(timer);
-    if (event.submitter?.getAttribute('formaction') === '/visit/check') {
+    if (['km', 'drop'].includes(event.submitter?.name)) {
       event.preventDefault();
       check(event.submitter);
     } else if (activeChecks || activeUploads) {
@@ -143,3 +152,12 @@ if (document.getElementById('visit')) {
     check();
   });
 }
+
+// Suggests parts from the catalogue while the user types a part number.
+document.addEventListener('input', async ({ target }) => {
+  if (target.list?.id !== 'catalogue' || target.value.length < 2) return;
+  const typed = target.value;
+  const response = await fetch('/orders/parts?' + new URLSearchParams({ q: typed })).catch(() => null);
+  if (!response?.ok || response.redirected || target.value !== typed) return;
+  target.list.replaceChildren(...(await response.json()).map((part) => new Option(part.label, part.number)));
+});

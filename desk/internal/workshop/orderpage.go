@@ -1,0 +1,144 @@
+package workshop
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/milepost-log/milepost/desk/internal/platform/attachments"
+	"github.com/milepost-log/milepost/desk/internal/platform/authz"
+	"github.com/milepost-log/milepost/desk/internal/platform/form"
+	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/submit"
+	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+)
+
+// savedVisitView is the data of visit-saved.html.
+type savedVisitView struct {
+	orderView
+	Heading      i18n.Message
+	Problem      i18n.Message // why a button had no effect
+	Correction   i18n.Message // see visits.Service.Correction
+	ProgressForm form.View
+	Activity     []Activity
+	Panels       []OrderPanel
+	Editor       string
+	Pending      bool
+	Refusal      *i18n.Error // nil unless the log refused a record
+	SentFiles    int         // number of unerased files attached to pending or accepted records
+
+	CanInvoice   bool
+	CanOpenCases bool
+	CanAmend     bool
+	CanCorrect   bool
+	TypedMileage string // of a rejected correction
+	Errors       form.Errors
+}
+
+type step struct {
+	Label         i18n.Message
+	Done, Current bool
+}
+
+// Steps returns the order's progress. A cancelled order has none.
+func (v savedVisitView) Steps() (steps []step) {
+	current := slices.IndexFunc(lanes, func(l lane) bool { return slices.Contains(l.stages, v.Stage) })
+	for i, l := range lanes {
+		if current >= 0 && (l.name != "waiting" || i == current) {
+			steps = append(steps, step{Label: l.label(), Done: i < current, Current: i == current})
+		}
+	}
+	return steps
+}
+
+// Badge returns the order's stage.
+func (v savedVisitView) Badge() ui.Cell { return stageBadge(v.Stage) }
+
+// InvoiceBadge returns the state of the order's invoice.
+func (v savedVisitView) InvoiceBadge() ui.Cell {
+	if !v.CanInvoice {
+		return ui.Cell{}
+	}
+	return invoiceBadge(v.Invoicing())
+}
+
+// EmptyBase returns visits.EmptyBase.
+func (savedVisitView) EmptyBase() string { return visits.EmptyBase }
+
+// CanSendEstimate reports whether the order has priced jobs about which the customer has not been asked.
+func (v savedVisitView) CanSendEstimate() bool {
+	estimate := v.Estimate()
+	return v.State == visits.Open && v.Stage != visits.AwaitingApproval && !estimate.Net.IsZero() && !estimate.Incomplete
+}
+
+// NextStep names the primary action of an open order: edit, estimate or review. It is empty while the order waits.
+func (v savedVisitView) NextStep() string {
+	undecided := len(v.Estimate().Jobs) > 0
+	switch {
+	case v.Reading() == nil, !v.HasWork(), len(v.Conflicts) > 0:
+		return "edit"
+	case v.CanSendEstimate() && (v.InPortal || v.Asked):
+		return "estimate"
+	case undecided && v.Stage == visits.AwaitingApproval:
+		return ""
+	case undecided && v.Asked:
+		return "edit"
+	}
+	return "review"
+}
+
+// LateJobs names the jobs that the late edits add or describe differently.
+func (v savedVisitView) LateJobs() i18n.Message {
+	var jobs []i18n.Message
+	for _, job := range v.Late.FilledJobs() {
+		if stored := v.Job(job.ID); stored == nil || stored.Work != job.Work || stored.PartNumbers() != job.PartNumbers() {
+			jobs = append(jobs, i18n.Raw(job.Work))
+		}
+	}
+	return i18n.Join(jobs...)
+}
+
+func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Errors) error {
+	review, err := p.Visits.LookUp(r.Context(), r.Principal, v)
+	if err != nil {
+		return err
+	}
+	view := savedVisitView{
+		orderView: newOrderView(r, review, problems), Heading: orderTitle(visits.Row{Order: v.Order, Progress: v.Progress}),
+		Correction: p.Visits.Correction(r.Context(), v), Pending: v.Outcome.Has(submit.Pending),
+		ProgressForm: progressForm(r, v, problems), Editor: p.Visits.NewEditor(),
+		CanInvoice: r.Principal.Can(authz.ManageBilling), CanOpenCases: r.Principal.Can(authz.OpenCases),
+		CanAmend:   r.Principal.Can(visits.AmendOrders),
+		CanCorrect: p.Visits.Correctable(v), TypedMileage: r.PostForm.Get("km"), Errors: problems,
+	}
+	if !r.Posted("progress") && !r.PostForm.Has("estimate") {
+		if view.Problem = problems[""]; view.Problem.IsZero() {
+			view.Problem = problems["stage"]
+		}
+	}
+	view.Refusal, _ = errors.AsType[*i18n.Error](v.Outcome.Err())
+	for _, file := range v.Attachments {
+		if file.State != attachments.Erased && !slices.Contains(v.UnsentFiles(), file) {
+			view.SentFiles++
+		}
+	}
+	recalls, err := p.publishedRecalls(r, review)
+	if view.Facts = append(view.Facts, recalls...); err != nil {
+		return err
+	}
+	events, err := p.Visits.Trail(r.Context(), r.Principal, v)
+	for _, event := range events {
+		view.Activity = append(view.Activity, DescribeEvent(event))
+	}
+	for _, source := range p.OrderPanels {
+		panel, errPanel := source(r, v)
+		if err = errors.Join(err, errPanel); len(panel.Table.Rows) > 0 || panel.Action.URL != "" {
+			view.Panels = append(view.Panels, panel)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	page := ui.Page{Template: "visit-saved", Title: view.Heading, Section: "orders", URL: v.Path()}
+	return r.Render(ui.FormStatus(problems), page, view)
+}
