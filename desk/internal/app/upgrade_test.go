@@ -167,7 +167,8 @@ func TestUpgradeRetainsTheTotalsOfOrders(t *testing.T) {
 		trail, err := d.Visits.Trail(t.Context(), admin, order)
 		desktest.Must(t, err)
 		if bill := order.Bill(); bill.Gross.Hundredths != want.gross || bill.Incomplete ||
-			len(order.Estimate().Jobs) != want.undecided || len(trail) != want.events || want.events > 0 && trail[0].Amount.Hundredths != 360_00 {
+			len(order.Estimate().Jobs) != want.undecided || len(trail) != want.events || want.events > 0 &&
+			trail[0].Amount.Hundredths != 360_00 {
 			t.Errorf("%s: the bill is %+v, and the trail %+v", id, bill, trail)
 		}
 	}

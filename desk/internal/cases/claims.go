@@ -142,17 +142,25 @@ func totalsOf(order string, figures *readmodel.Figures) ui.Table {
 
 // orderClaims lists a repair order's claims. It offers to file one for a closed order's warranty or recall work.
 func (a *Area) orderClaims(r *ui.Request, order *visits.Visit) (workshop.OrderPanel, error) {
-	panel := workshop.OrderPanel{Title: i18n.M("claims.title"), Table: ui.Table{Columns: ui.Columns("claim", "claimed", "approved", "paid")}}
+	panel := workshop.OrderPanel{
+		Title: i18n.M("claims.title"), Table: ui.Table{Columns: ui.Columns("claim", "claimed", "approved", "paid")},
+	}
 	claims, err := store.Read(r.Context(), a.DB, func(tx *store.Tx) ([]readmodel.Claim, error) {
 		return readmodel.ClaimsOfOrder(tx, r.Principal, a.Log.Name(), order.Vehicle, order.Order)
 	})
 	for _, claim := range claims {
-		state := ui.Cell{Text: vehicles.CodeLabel("case.state", claim.State), Detail: i18n.Value(i18n.Date(claim.Opened)), URL: claim.Path()}
-		panel.Table.Rows = append(panel.Table.Rows, append([]ui.Cell{state}, figureCells(claim.Claimed, claim.Approved, claim.Paid)...))
+		state := ui.Cell{
+			Text: vehicles.CodeLabel("case.state", claim.State), Detail: i18n.Value(i18n.Date(claim.Opened)), URL: claim.Path(),
+		}
+		amounts := figureCells(claim.Claimed, claim.Approved, claim.Paid)
+		panel.Table.Rows = append(panel.Table.Rows, append([]ui.Cell{state}, amounts...))
 	}
-	claimable := slices.ContainsFunc(order.Done(), func(job work.Job) bool { return job.Pay == "warranty" || job.Pay == "campaign" })
+	claimable := slices.ContainsFunc(order.Done(),
+		func(job work.Job) bool { return job.Pay == "warranty" || job.Pay == "campaign" })
 	if len(claims) == 0 && claimable && order.Work() != nil && r.Principal.Can(authz.OpenCases) {
-		panel.Action = ui.Link{Label: i18n.M("claims.order.file"), URL: vehicles.Path(order.Vehicle) + "/open/claim?visit=" + order.ID}
+		panel.Action = ui.Link{
+			Label: i18n.M("claims.order.file"), URL: vehicles.Path(order.Vehicle) + "/open/claim?visit=" + order.ID,
+		}
 	}
 	return panel, err
 }

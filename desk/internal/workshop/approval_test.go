@@ -18,7 +18,8 @@ func TestApprovalPerJob(t *testing.T) {
 	g.odile.Post(repair, answer).Shows(msg("repair.error.each_job"))
 	answer.Set(g.verdict(order, 1), "declined")
 	g.odile.Post(repair, answer)
-	receipt := g.odile.Post(repair, answer).Row(msg("repair.event.approved"), "Front pads", "360.00 EUR", "Odile").URL(`^/receipts/\d+$`)
+	receipt := g.odile.Post(repair, answer).Row(msg("repair.event.approved"), "Front pads", "360.00 EUR",
+		"Odile").URL(`^/receipts/\d+$`)
 	g.odile.Get(receipt).Shows("approved: Front pads at 360.00 EUR", "declined: Rear tyres at 312.00 EUR")
 
 	// A higher price needs a new approval, whoever closes the order. An answer to an older estimate does not count.

@@ -139,6 +139,7 @@ func (p visitPages) lateTodos(r *ui.Request) (ui.Todos, error) {
 	page, err := p.Visits.Archived(r.Context(), r.Principal, visits.LateOrders, visits.ListFilter{Limit: ui.MaxTodos})
 	all := ui.Link{Label: i18n.M("orders.title"), URL: "/orders?stage=" + string(visits.LateOrders)}
 	return ui.FirstTodos(page, all, func(order visits.Row) ui.Todo {
-		return ui.Todo{Tone: "warn", Text: i18n.M("repair.late"), Detail: orderTitle(order), Plate: order.Plate, URL: order.Path()}
+		return ui.Todo{Tone: "warn", Text: i18n.M("repair.late"), Detail: orderTitle(order), Plate: order.Plate,
+			URL: order.Path()}
 	}), err
 }

@@ -75,7 +75,9 @@ func newDecisionForm(r *ui.Request, v *visits.Visit, problems form.Errors) *deci
 	}
 	f.How.Fields = []form.Field{{
 		Name: "channel", Kind: form.Radio, Label: i18n.M("repair.decision.how"),
-		Options: form.Options(visits.StaffChannels, func(c visits.Channel) i18n.Message { return i18n.M("repair.channel." + string(c)) }),
+		Options: form.Options(visits.StaffChannels, func(c visits.Channel) i18n.Message {
+			return i18n.M("repair.channel." + string(c))
+		}),
 	}, {
 		Name: "note", Kind: form.Text, Label: i18n.M("repair.decision.note"), Help: i18n.M("repair.decision.note.help"),
 	}}

@@ -37,7 +37,8 @@ func openGarage(t testing.TB) *garage {
 	g.Cluster.Reading(desktest.Lyon, g.vin, 40_000, 200)
 	g.odile = g.AddOwner("Odile", g.vin)
 	billingtest.Configure(t, g.DB, g.odile.Principal.Client)
-	g.ada.Post("/workshop/rates", g.ada.Get("/workshop/rates").Form("do=rates", "rate0", "80", "vat0", "0")).Shows(msg("workshop.saved"))
+	g.ada.Post("/workshop/rates", g.ada.Get("/workshop/rates").Form("do=rates", "rate0", "80", "vat0",
+		"0")).Shows(msg("workshop.saved"))
 	return g
 }
 
@@ -76,7 +77,8 @@ func (g *garage) record(order string, fields ...string) *desktest.Page {
 
 func (g *garage) finish(order string) *desktest.Page {
 	g.t.Helper()
-	return g.ada.Post(order+"/finish", g.ada.Get(order+"/review").Form("revision", "collected", "yes")).Shows(msg("visit.accepted"))
+	return g.ada.Post(order+"/finish", g.ada.Get(order+"/review").Form("revision", "collected",
+		"yes")).Shows(msg("visit.accepted"))
 }
 
 func (g *garage) amend(order string, fields ...string) *desktest.Page {

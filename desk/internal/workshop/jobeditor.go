@@ -160,9 +160,11 @@ func describeConflicts(v *visits.Visit, job, action string) (views []conflictVie
 			view.Text = i18n.M("repair.conflict.removed")
 			view.Accept, view.Reject = i18n.M("work.remove_job"), i18n.M("repair.conflict.retain")
 		case !c.Acceptable(v):
-			view.Text, view.Reject = i18n.M("repair.conflict.mileage", "name", c.Author, "value", c.Value), i18n.M("repair.late.dismiss")
+			view.Text, view.Reject = i18n.M("repair.conflict.mileage", "name", c.Author, "value",
+				c.Value), i18n.M("repair.late.dismiss")
 		default:
-			view.Text = i18n.M("repair.conflict", "field", field, "name", c.Author, "value", value(c.Value), "stored", value(v.Stored(c)))
+			view.Text = i18n.M("repair.conflict", "field", field, "name", c.Author, "value", value(c.Value), "stored",
+				value(v.Stored(c)))
 			view.Accept = i18n.M("repair.conflict.use", "value", value(c.Value))
 			view.Reject = i18n.M("repair.conflict.use", "value", value(v.Stored(c)))
 		}

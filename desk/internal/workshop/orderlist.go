@@ -31,7 +31,8 @@ func (p visitPages) list(r *ui.Request) (err error) {
 		}
 	}
 	archives := []visits.Archive{visits.UnbilledOrders, visits.FinishedOrders, visits.AllOrders}
-	options = append(options, form.Options(archives, func(a visits.Archive) i18n.Message { return i18n.M("orders." + string(a)) })...)
+	options = append(options, form.Options(archives,
+		func(a visits.Archive) i18n.Message { return i18n.M("orders." + string(a)) })...)
 
 	names := []string{"plate", "vehicle", "customer", "state", "due"}
 	table := ui.Table{Columns: r.SortableColumns("open", names...)}

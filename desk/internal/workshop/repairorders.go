@@ -85,7 +85,8 @@ func (p visitPages) setProgress(r *ui.Request) error {
 			Time:     visits.NormaliseTime(r.PostFormValue(prefix + "time")),
 		}
 	}
-	err := p.Visits.SetProgress(r.Context(), r.Principal, r.PathValue("id"), posted("seen_"), posted(""), r.PostForm.Has("overbook"))
+	err := p.Visits.SetProgress(r.Context(), r.Principal, r.PathValue("id"), posted("seen_"), posted(""),
+		r.PostForm.Has("overbook"))
 	return p.showResult(r, err)
 }
 

@@ -66,7 +66,9 @@ func (p ratesPage) Render(r *ui.Request, errs form.Errors) error {
 	vat := append(settings.VAT, make([]string, spareRows)...)
 	for row, rate := range vat[:min(len(vat), setup.MaxRates)] {
 		spec.Fields = append(spec.Fields,
-			form.Field{Name: work.JobField("vat", row), Kind: form.Text, Label: i18n.M("workshop.vat"), Value: rate, Inline: true})
+			form.Field{
+				Name: work.JobField("vat", row), Kind: form.Text, Label: i18n.M("workshop.vat"), Value: rate, Inline: true,
+			})
 	}
 	spec.Fields = append(spec.Fields,
 		form.Field{Name: "prefix", Kind: form.Text, Label: i18n.M("workshop.prefix"), Value: settings.Prefix},
@@ -98,10 +100,13 @@ func (p calendarPage) Render(r *ui.Request, errs form.Errors) error {
 		day := monday.AddDate(0, 0, i)
 		spec.Fields = append(spec.Fields, form.Field{
 			Name: work.JobField("hours", int(day.Weekday())), Kind: form.Text, Inline: true,
-			Label: i18n.Raw(locale.Capitalise(r.Printer.Language.Weekday(day))), Value: diary.FormatHours(calendar.Hours[day.Weekday()]),
+			Label: i18n.Raw(locale.Capitalise(r.Printer.Language.Weekday(day))),
+			Value: diary.FormatHours(calendar.Hours[day.Weekday()]),
 		})
 	}
-	capacity := form.Field{Name: "capacity", Kind: form.Text, Label: i18n.M("workshop.capacity"), Help: i18n.M("workshop.capacity.hint")}
+	capacity := form.Field{
+		Name: "capacity", Kind: form.Text, Label: i18n.M("workshop.capacity"), Help: i18n.M("workshop.capacity.hint"),
+	}
 	if calendar.Capacity > 0 {
 		capacity.Value = strconv.Itoa(calendar.Capacity)
 	}
@@ -111,8 +116,12 @@ func (p calendarPage) Render(r *ui.Request, errs form.Errors) error {
 	holidays = append(holidays, make([]diary.Period, spareRows)...)
 	for row, holiday := range holidays[:min(len(holidays), diary.MaxHolidays)] {
 		spec.Fields = append(spec.Fields,
-			form.Field{Name: work.JobField("from", row), Kind: form.Date, Label: i18n.M("workshop.holiday.from"), Value: holiday.From, Inline: true},
-			form.Field{Name: work.JobField("to", row), Kind: form.Date, Label: i18n.M("workshop.holiday.to"), Value: holiday.To, Inline: true},
+			form.Field{
+				Name: work.JobField("from", row), Kind: form.Date, Label: i18n.M("workshop.holiday.from"), Value: holiday.From, Inline: true,
+			},
+			form.Field{
+				Name: work.JobField("to", row), Kind: form.Date, Label: i18n.M("workshop.holiday.to"), Value: holiday.To, Inline: true,
+			},
 			rowEnd)
 	}
 	return renderSettings(r, spec, errs)
@@ -175,6 +184,7 @@ func (p setupPages) steps(r *ui.Request) ([]ui.SetupStep, error) {
 	}
 	settings, err := p.Setup.Settings(r.Context(), r.Principal)
 	return []ui.SetupStep{{
-		Text: i18n.M("workshop.setup"), Detail: i18n.M("workshop.setup.help"), URL: "/workshop/rates", Done: len(settings.Labour) > 0,
+		Text: i18n.M("workshop.setup"), Detail: i18n.M("workshop.setup.help"), URL: "/workshop/rates",
+		Done: len(settings.Labour) > 0,
 	}}, err
 }

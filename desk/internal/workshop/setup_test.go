@@ -15,19 +15,22 @@ func TestPackagesTakePartsFromStock(t *testing.T) {
 	t.Parallel()
 	g := openGarage(t)
 	ctx, admin := t.Context(), g.ada.Principal
-	_, err := g.Parts.Import(ctx, admin, parts.Options{Mode: parts.Replace}, []byte("number,name,price,unit\nF-1,Oil filter,12,\nOIL,Engine oil,14,LTR\n"))
+	_, err := g.Parts.Import(ctx, admin, parts.Options{Mode: parts.Replace},
+		[]byte("number,name,price,unit\nF-1,Oil filter,12,\nOIL,Engine oil,14,LTR\n"))
 	desktest.Must(t, errors.Join(err, g.Orders.SaveWarehouse(ctx, admin, parts.Warehouse{Name: "Store"})))
 	desktest.Must(t, g.Orders.Book(ctx, admin, "delivery", orders.Booking{Kind: parts.Received, Items: []orders.BookedItem{
 		{Warehouse: "Store", Number: "F-1", Quantity: 1}, {Warehouse: "Store", Number: "OIL", Quantity: 20},
 	}}))
 	wantOil := func(onHand, reserved int64) {
 		t.Helper()
-		if oil, err := g.Parts.Get(ctx, admin, "OIL"); err != nil || oil.Stock[0].OnHand != onHand || oil.Stock[0].Reserved != reserved {
+		if oil, err := g.Parts.Get(ctx, admin, "OIL"); err != nil || oil.Stock[0].OnHand != onHand ||
+			oil.Stock[0].Reserved != reserved {
 			t.Errorf("the stock is %+v (%v), want %d with %d reserved", oil.Stock, err, onHand, reserved)
 		}
 	}
 	g.ada.Post("/workshop/packages", g.ada.Get("/workshop/packages").Form("editor", "do", "save",
-		"work0", "Lube service", "hours0", "0.5", "number0_0", "f1", "number0_1", "OIL", "quantity0_1", "4.5")).Shows(msg("workshop.saved"))
+		"work0", "Lube service", "hours0", "0.5", "number0_0", "f1", "number0_1", "OIL", "quantity0_1", "4.5")).
+		Shows(msg("workshop.saved"))
 	g.mechanic.Get("/orders/parts?q=filter").Shows("F-1").Lacks("12")
 
 	// A mechanic adds the package, and the order gets prices that he cannot see.

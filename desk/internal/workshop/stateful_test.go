@@ -74,7 +74,8 @@ func (m *orderMachine) newJob(t *rapid.T, o *modelOrder, form url.Values, row in
 		pay: rapid.SampledFrom([]string{"customer", "customer", "warranty"}).Draw(t, "payer"),
 	}
 	o.jobs = append(o.jobs, job)
-	desktest.Set(form, fmt.Sprint("work", row), job.name, fmt.Sprint("price", row), fmt.Sprint(job.price), fmt.Sprint("pay", row), job.pay)
+	desktest.Set(form, fmt.Sprint("work", row), job.name, fmt.Sprint("price", row), fmt.Sprint(job.price),
+		fmt.Sprint("pay", row), job.pay)
 }
 
 func (m *orderMachine) book(t *rapid.T) {
@@ -130,7 +131,8 @@ func (m *orderMachine) decide(t *rapid.T) {
 func (m *orderMachine) sell(*rapid.T) {
 	name := fmt.Sprint("Buyer ", strings.Repeat("i", len(m.orders)+1), m.owner)
 	if registered, _ := m.Customers.OfVehicle(context.Background(), m.ada.Principal, m.vin); registered.Customer.Name != name {
-		desktest.Must(m.t, m.Customers.Register(context.Background(), m.ada.Principal, customers.CheckIn{VIN: m.vin, Name: name}, registered.Revision))
+		desktest.Must(m.t, m.Customers.Register(context.Background(), m.ada.Principal,
+			customers.CheckIn{VIN: m.vin, Name: name}, registered.Revision))
 	}
 	registered, err := m.Customers.OfVehicle(context.Background(), m.ada.Principal, m.vin)
 	desktest.Must(m.t, err)
@@ -158,7 +160,8 @@ func (m *orderMachine) amendJob(t *rapid.T) {
 	if job.price = job.price%500 + rapid.Int64Range(1, 200).Draw(t, "increase"); rapid.Bool().Draw(t, "refused") {
 		job.pay = "customer"
 	}
-	m.amend(o.path, fmt.Sprint("price", row), fmt.Sprint(job.price), fmt.Sprint("pay", row), job.pay, "notes", fmt.Sprint(m.order(o.path).Revision)).
+	m.amend(o.path, fmt.Sprint("price", row), fmt.Sprint(job.price), fmt.Sprint("pay", row), job.pay, "notes",
+		fmt.Sprint(m.order(o.path).Revision)).
 		WantStatus(http.StatusOK)
 }
 

@@ -283,6 +283,16 @@ func TestInvoicesPassTheOfficialChecks(t *testing.T) {
 	rounded := f.issue(gross)
 	want(t, "total of prices that include VAT", rounded.Total().Hundredths, 30_00)
 	documents := map[string][]byte{"rounded": rounded.UBL(), "free": f.issue(draftOf(1, 0)).UBL()}
+	repair := draftOf(1, 78_33, 14_99, 50_00)
+	repair.Lines[0].Measure, repair.Lines[0].Unit = 1_25, "HUR"
+	repair.Lines[1].Measure, repair.Lines[1].Unit, repair.Lines[1].Rate = 4_50, "LTR", new(int64(5_50))
+	repair.Lines[2].Rate = new(int64(0))
+	mixed := f.issue(repair)
+	want(t, "total of fractions at three VAT rates", mixed.Total().Hundredths, 97_91+19_58+67_46+3_71+50_00)
+	partial, err := f.credit(mixed, map[int]int64{1: 1})
+	f.must(err)
+	want(t, "credit at the line's own rate", partial.Total().Hundredths, 67_46+3_71)
+	documents["mixed"], documents["partial"] = mixed.UBL(), partial.UBL()
 	for _, category := range billing.Categories {
 		f.must(f.changeTerms(admin, func(terms *billing.Terms) {
 			terms.Category, terms.Country, terms.VATID = category, "de", "DE 123.456.789"

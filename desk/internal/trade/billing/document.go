@@ -277,8 +277,9 @@ func (s *Service) list(ctx context.Context, query store.Query) (store.Page[Docum
 func (d Document) UBL() []byte {
 	out := ubl.Invoice{
 		ID: d.Number, Date: d.Date, Due: d.Due, Delivered: d.Delivered, Credits: d.CreditedNumber,
-		Reference: d.Reference, Note: strings.TrimSpace(strings.TrimSpace(d.Note+" "+d.vehicle().String()) + "\n" + d.Seller.Footer),
-		Seller: d.Seller.Party, Buyer: d.Buyer, IBAN: d.Seller.IBAN, Currency: d.Seller.Currency,
+		Reference: d.Reference,
+		Note:      strings.TrimSpace(strings.TrimSpace(d.Note+" "+d.vehicle().String()) + "\n" + d.Seller.Footer),
+		Seller:    d.Seller.Party, Buyer: d.Buyer, IBAN: d.Seller.IBAN, Currency: d.Seller.Currency,
 		Category: d.Category, Taxes: d.taxes(), Net: d.Net, VAT: d.VAT, Rounding: d.Rounding,
 	}
 	if d.Kind() == CreditKind {
@@ -306,7 +307,8 @@ func (d Document) facts() []receipt.Fact {
 	for i, line := range d.Lines {
 		goods, price := tidy(line.Item+" "+line.Description), d.Seller.Amount(line.UnitPrice)
 		facts = append(facts, receipt.Fact{
-			Name: fmt.Sprintf("line %d", i+1), Value: fmt.Sprintf("%s x %s at %s", work.FormatQuantity(int64(line.Count())), goods, price),
+			Name: fmt.Sprintf("line %d", i+1), Value: fmt.Sprintf("%s x %s at %s",
+				work.FormatQuantity(int64(line.Count())), goods, price),
 		})
 	}
 	return append(facts,

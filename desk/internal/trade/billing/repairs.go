@@ -74,7 +74,8 @@ func (r *Repair) prepareDraft(tx *store.Tx) (err error) {
 		Mileage: scalar.Distance{Value: v.CurrentMileage(), Unit: v.Unit},
 	}
 	// A plate that was entered after a sale may be the buyer's.
-	r.draft.Plate, err = store.Value[string](tx, `SELECT coalesce(max(plate), '') FROM registrations JOIN vehicles ON vehicles.id = vehicle
+	r.draft.Plate, err = store.Value[string](tx, `SELECT coalesce(max(plate), '')
+		FROM registrations JOIN vehicles ON vehicles.id = vehicle
 		WHERE vin = ? AND (owner_changed_at <= ? OR customer = ?)`, v.Vehicle, v.CreatedAt, r.Account.Customer)
 	return err
 }
@@ -86,7 +87,8 @@ func loadRepair(tx *store.Tx, by authz.Principal, id string) (r Repair, err erro
 	if r.Order, err = visits.Find(tx, id); err != nil {
 		return r, err
 	}
-	if err := errors.Join(by.RequireVehicle(authz.EnterVisits, r.Order.Vehicle), r.loadAccount(tx), r.loadInvoices(tx)); err != nil {
+	if err := errors.Join(by.RequireVehicle(authz.EnterVisits, r.Order.Vehicle), r.loadAccount(tx),
+		r.loadInvoices(tx)); err != nil {
 		return r, err
 	}
 	v := r.Order

@@ -67,7 +67,8 @@ func (c Calendar) Obstacle(day, clock string, booked int) i18n.Message {
 		return i18n.M("diary.error.closed", "day", i18n.Day(day))
 	case c.Full(booked):
 		return i18n.M("diary.error.full", "day", i18n.Day(day))
-	case clock != "" && len(hours) > 0 && !slices.ContainsFunc(hours, func(p Period) bool { return p.From <= clock && clock < p.To }):
+	case clock != "" && len(hours) > 0 && !slices.ContainsFunc(hours,
+		func(p Period) bool { return p.From <= clock && clock < p.To }):
 		return i18n.M("diary.error.hours", "hours", FormatHours(hours))
 	}
 	return i18n.Message{}

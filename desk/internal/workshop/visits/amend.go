@@ -50,7 +50,8 @@ func (s *Service) Amend(ctx context.Context, by authz.Principal, a Amendment) (b
 	if err != nil {
 		return nil, err
 	}
-	revision, unchanged := stored.Revision, proposed.sameWork(stored.Input) && proposed.Contact == Contact{} && proposed.Notes == stored.Notes
+	revision, unchanged := stored.Revision, proposed.sameWork(stored.Input) && proposed.Contact == Contact{} &&
+		proposed.Notes == stored.Notes
 	if unchanged && !a.Preview && a.Revision != revision {
 		return nil, nil // a repeated request
 	}

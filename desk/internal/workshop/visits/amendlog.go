@@ -141,7 +141,9 @@ func ownHistory(tx *store.Tx, vehicle string) (*effective.History, error) {
 			return nil, err
 		}
 		if slices.Contains(r.Subjects, record.VehicleSubject(vehicle)) {
-			in.Vehicle = append(in.Vehicle, judge.Entry{Index: uint64(i), Time: signed.SignedAt.UnixMilli(), Hash: signed.Leaf, Record: r})
+			in.Vehicle = append(in.Vehicle, judge.Entry{
+				Index: uint64(i), Time: signed.SignedAt.UnixMilli(), Hash: signed.Leaf, Record: r,
+			})
 		}
 	}
 	return effective.Of(in), nil

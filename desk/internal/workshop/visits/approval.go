@@ -237,7 +237,8 @@ func (v *Visit) decide(tx *store.Tx, answer Answer, action string) (receiptID in
 			stated += " at " + job.Gross.String()
 		}
 		v.Decide(job, verdict)
-		events, facts = append(events, event), append(facts, receipt.Fact{Name: fmt.Sprint("line ", len(events)+1), Value: stated})
+		events, facts = append(events, event), append(facts,
+			receipt.Fact{Name: fmt.Sprint("line ", len(events)+1), Value: stated})
 	}
 	if !amount.IsZero() {
 		facts = append(facts, receipt.Fact{Name: "amount", Value: amount.String()})
@@ -257,7 +258,9 @@ func (v *Visit) decide(tx *store.Tx, answer Answer, action string) (receiptID in
 		event.Receipt = receiptID
 		err = errors.Join(err, v.note(tx, event))
 	}
-	v.Revision++
+	if v.Revision++; v.Editable() && v.HasWork() && v.State == Closed {
+		v.State = Open // the customer has changed their mind after an order was closed without work
+	}
 	return receiptID, err
 }
 

@@ -37,7 +37,8 @@ func OfClientSQL(client, readable string) string {
 
 // ClientOf returns the portal client who may see an order, or 0. See OfClientSQL.
 func ClientOf(tx *store.Tx, id string) (int64, error) {
-	return store.Value[int64](tx, `SELECT coalesce(max(owned.customer), 0) FROM visits o JOIN client_vehicles owned ON vin = vehicle
+	return store.Value[int64](tx, `SELECT coalesce(max(owned.customer), 0)
+		FROM visits o JOIN client_vehicles owned ON vin = vehicle
 		WHERE o.id = ? AND owned_from <= created_at AND `+OfClientSQL("owned.customer", "observed > 0"), id)
 }
 

@@ -77,7 +77,8 @@ func (v *Visit) mileageCorrection(value int64) (submit.Entry, error) {
 			return submit.Entry{}, err
 		}
 		history := effective.Of(effective.Input{Vehicle: []judge.Entry{{Hash: v.ReadingLeaf(), Record: reading}}})
-		d := history.Entry(v.ReadingLeaf()).Amendment("entry_error", reading.Body.With("value", jcs.Number(value)), reading.EventTime)
+		d := history.Entry(v.ReadingLeaf()).Amendment("entry_error", reading.Body.With("value", jcs.Number(value)),
+			reading.EventTime)
 		return submit.Entry{Type: d.Type, Vehicle: v.Vehicle, Body: d.Body}, nil
 	}
 	body := jcs.Make(

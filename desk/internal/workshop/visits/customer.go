@@ -199,7 +199,8 @@ func (s *Service) registerAs(tx *store.Tx, by authz.Principal, v *Visit, role Ro
 	// are therefore stored even when a mechanic saves a draft that a receptionist began.
 	reception := authz.Principal{Account: by.Account, Role: authz.Reception}
 	typed := v.checkIn()
-	contact, plateOnly := customers.Contact{Name: typed.Name, Phone: typed.Phone}, customers.CheckIn{VIN: v.Vehicle, Plate: typed.Plate}
+	contact, plateOnly := customers.Contact{Name: typed.Name, Phone: typed.Phone}, customers.CheckIn{VIN: v.Vehicle,
+		Plate: typed.Plate}
 	chosen, err := chosenCustomer(tx, v)
 	if err != nil {
 		return 0, err

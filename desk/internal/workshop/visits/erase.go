@@ -95,7 +95,8 @@ func ErasePrices(tx *store.Tx, leaf string) error {
 // freeTexts lists the texts that may name any customer, such as the notes of a booking for a relative's vehicle.
 var freeTexts = []struct{ table, text, where, erase string }{
 	{"visits", "input ->> 'notes'", "input ->> 'notes' IS NOT NULL", "UPDATE visits SET input = json_remove(input, '$.notes')"},
-	{"visits", "input ->> 'driver'", "input ->> 'driver' IS NOT NULL", "UPDATE visits SET input = json_remove(input, '$.driver')"},
+	{"visits", "input ->> 'driver'", "input ->> 'driver' IS NOT NULL",
+		"UPDATE visits SET input = json_remove(input, '$.driver')"},
 	{"visit_events", "note", "note <> ''", "UPDATE visit_events SET note = ''"},
 	{"visit_events", "work", "kind = 'job_removed'", "UPDATE visit_events SET work = ''"},
 	{"visit_conflicts", "value", "true", "DELETE FROM visit_conflicts"},

@@ -172,7 +172,8 @@ func (s *Service) commit(ctx context.Context, id string, write func(*submit.Tx) 
 	err := s.Submit.Transact(ctx, func(tx *submit.Tx) error {
 		if rules != nil && len(rules.Types) > 0 {
 			enabled := slices.Contains(rules.Types, rectype.ServiceProgress)
-			correctable := slices.Contains(rules.Types, rectype.CorrectionAmended) && slices.Contains(rules.Types, rectype.CorrectionWithdrawn)
+			correctable := slices.Contains(rules.Types, rectype.CorrectionAmended) &&
+				slices.Contains(rules.Types, rectype.CorrectionWithdrawn)
 			err := errors.Join(tx.SetSetting(progressSetting, strconv.FormatBool(enabled)),
 				tx.SetSetting(correctionsSetting, strconv.FormatBool(correctable)))
 			if err != nil {

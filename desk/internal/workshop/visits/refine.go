@@ -110,7 +110,8 @@ func (s *Service) rates(tx *store.Tx) (setup.Settings, error) {
 	}
 	standard, err := s.StandardVAT(tx)
 	if rate := work.FormatQuantity(standard); standard > 0 {
-		settings.VAT = append([]string{rate}, slices.DeleteFunc(settings.VAT, func(other string) bool { return other == rate })...)
+		settings.VAT = append([]string{rate}, slices.DeleteFunc(settings.VAT,
+			func(other string) bool { return other == rate })...)
 	}
 	return settings, err
 }
