@@ -19,6 +19,8 @@ type Layout struct {
 	// IgnoreOthers permits further columns, for files that another program exports. Otherwise they are refused,
 	// because the data in a misspelt column would be dropped silently.
 	IgnoreOthers bool
+	// Rename, if set, translates a possible header to the layout's column names.
+	Rename func(header []string) []string
 	// Malformed, if set, receives each malformed row, and reading continues.
 	Malformed func(*RowError)
 }
@@ -121,6 +123,9 @@ func (l Layout) match(header []string) (map[string]int, error) {
 	names := map[string]string{}
 	for _, name := range known {
 		names[fold(name)] = name
+	}
+	if l.Rename != nil {
+		header = l.Rename(header)
 	}
 	for i, cell := range header {
 		name := names[fold(cell)]

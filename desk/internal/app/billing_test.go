@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/drafts"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 )
 
 // addBillingObjects gives a customer an invoice and a ticket with a file, for the tests of all routes.
@@ -27,13 +28,16 @@ func addBillingObjects(t *testing.T, d *desktest.Desk, customer int64) routeIDs 
 	desktest.Must(t, err)
 	thread, err := d.Help.Thread(t.Context(), by, ticket.ID, "")
 	desktest.Must(t, err)
+	payment, err := d.Billing.SubmitPayment(t.Context(), authz.Principal{Role: authz.Administrator}, invoice.Number,
+		billing.Payment{Invoice: invoice.Number, Date: invoice.Date, Amount: "1"})
+	desktest.Must(t, err)
 	return routeIDs{
-		"invoice": fmt.Sprint(invoice.ID), "receipt": fmt.Sprint(invoice.Receipt), "ticket": fmt.Sprint(ticket.ID),
+		"payment": fmt.Sprint(payment), "invoice": fmt.Sprint(invoice.ID), "receipt": fmt.Sprint(invoice.Receipt), "ticket": fmt.Sprint(ticket.ID),
 		"ticketfile": thread.Messages.Items[0].Files[0].ID,
 	}
 }
 
-var businessPath = regexp.MustCompile(` /(billing|invoices|receipts|help|tickets|sharing)\b`)
+var businessPath = regexp.MustCompile(` /(billing|invoices|payments|receipts|help|tickets|sharing)\b`)
 
 func TestClientsSeeOnlyTheirOwnInvoicesAndTickets(t *testing.T) {
 	t.Parallel()

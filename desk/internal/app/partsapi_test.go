@@ -47,7 +47,7 @@ func (c apiClient) call(pattern, key, body string, status int, want string) {
 	if page.Status != status || !page.Has(want) {
 		c.t.Errorf("%s: got %d %s, want %d with %s", pattern, page.Status, page.HTML, status, want)
 	}
-	if strings.HasPrefix(page.HTML, "<?xml") {
+	if !strings.HasPrefix(page.HTML, "{") {
 		return
 	}
 	route, _, _ := strings.Cut(strings.ReplaceAll(target, "/", "~1"), "?")

@@ -3,11 +3,11 @@ package trade
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
@@ -39,7 +39,14 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	selection := billing.Selection(r.FormValue("show"))
-	documents, err := p.Billing.Documents(ctx, by, selection, r.Sort("documents"), r.FormValue("documents"))
+	var documents store.Page[billing.Document]
+	query := strings.TrimSpace(r.FormValue("q"))
+	if query == "" {
+		documents, err = p.Billing.Documents(ctx, by, selection, r.Sort("documents"), r.FormValue("documents"))
+	} else {
+		selection = ""
+		documents, err = p.Billing.Search(ctx, by, query, r.FormValue("documents"))
+	}
 	if err != nil {
 		return err
 	}
@@ -56,18 +63,21 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	view := accountsView{
-		Seller: seller, Debts: debts, Trend: trendChart(seller, months), Filters: documentFilter(selection),
+		Seller: seller, Debts: debts, Trend: trendChart(seller, months), Filters: documentFilter(selection, query),
 		Accounts: accountTable(r, accounts), Documents: p.documentTable(r, documents),
-		Forms: []form.View{r.Present(importSpec, errs)},
+		Forms: []form.View{r.Present(importSpec(), errs)},
 	}
 	for column, name := range map[int]string{1: "date", 2: "total", 3: "due"} {
-		if name == "date" || selection != "" {
+		if name == "date" && query == "" || selection != "" {
 			r.MakeSortable(&view.Documents.Columns[column], "documents", name)
 		}
 	}
 	if added := ui.WholeNumber(r.FormValue("added")); added >= 0 {
 		result := i18n.M("billing.imported", "added", added, "skipped", ui.WholeNumber(r.FormValue("skipped")))
 		view.Facts = append(view.Facts, form.Fact{Tone: "good", Text: result})
+	}
+	if unmatched := ui.WholeNumber(r.FormValue("unmatched")); unmatched > 0 {
+		warnings = append(warnings, i18n.M("billing.imported.unmatched", "rows", unmatched))
 	}
 	if seller.Revision == 0 {
 		warnings = append(warnings, i18n.M("billing.no_seller"))
@@ -81,8 +91,10 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 	return r.Render(ui.FormStatus(errs), r.Page("billing", "billing", i18n.M("menu.billing")), view)
 }
 
-func documentFilter(chosen billing.Selection) form.View {
+func documentFilter(chosen billing.Selection, query string) form.View {
 	return form.View{Action: "/billing#documents", Spec: form.Spec{Name: "filter", Fields: []form.Field{{
+		Name: "q", Kind: form.Text, Label: i18n.M("billing.search"), Value: query,
+	}, {
 		Name: "show", Kind: form.Select, Label: i18n.M("column.state"), Value: string(chosen), Options: []form.Option{
 			{Label: i18n.M("list.all")},
 			{Value: string(billing.UnpaidInvoices), Label: i18n.M("billing.unpaid")},
@@ -95,11 +107,7 @@ func (p accountsPage) Submit(r *ui.Request, files []form.Upload) (string, error)
 	if r.PostFormValue("do") == "seller" {
 		return "/billing", p.Billing.SaveSeller(r.Context(), r.Principal, postedSeller(r))
 	}
-	if len(files) != 1 {
-		return "", form.Errors{"file": i18n.M("form.required")}
-	}
-	result, err := p.Billing.ImportPayments(r.Context(), r.Principal, files[0].Data)
-	return fmt.Sprintf("/billing?added=%d&skipped=%d", result.Added, result.Skipped), err
+	return p.importPayments(r, files)
 }
 
 func accountTable(r *ui.Request, accounts store.Page[billing.Account]) ui.Table {
@@ -180,7 +188,7 @@ func entryTable(r *ui.Request, statement billing.Statement) ui.Table {
 	for _, entry := range statement.Entries.Items {
 		link := billing.Document{ID: entry.Document}.Path()
 		if entry.Kind == billing.PaymentKind {
-			link = receipts.Path(entry.Receipt)
+			link = paymentPath(entry.ID)
 		}
 		list.Rows = append(list.Rows, []ui.Cell{
 			{Text: entry.Kind.Label(), Detail: i18n.Raw(entry.Reference), URL: link}, ui.DayCell(entry.Day),

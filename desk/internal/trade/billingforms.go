@@ -130,14 +130,6 @@ func (p billingPages) recordPayment(r *ui.Request, payment billing.Payment) erro
 	return p.Billing.RecordPayment(r.Context(), r.Principal, posted.Get("id"), payment)
 }
 
-var importSpec = form.Spec{
-	Name: "import", Title: i18n.M("billing.import"), Submit: i18n.M("billing.import"),
-	Fields: []form.Field{{
-		Name: "file", Kind: form.File, Accept: ".csv,.xlsx", Required: true,
-		Label: i18n.M("billing.file"), Help: i18n.M("billing.file.help"),
-	}},
-}
-
 func creditSpec(invoice billing.Detail) form.Spec {
 	spec := form.Spec{Name: "credit", Title: i18n.M("billing.issue_credit"), Submit: i18n.M("billing.issue_credit")}
 	creditable := invoice.Creditable()

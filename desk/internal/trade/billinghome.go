@@ -2,6 +2,7 @@ package trade
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
@@ -33,6 +34,9 @@ func trendChart(seller billing.Seller, months []billing.Month) *ui.Chart {
 
 func (p billingPages) finder(permission authz.Permission) ui.Finder {
 	find := func(r *ui.Request, query, after string) (store.Page[ui.Hit], error) {
+		if strings.TrimSpace(query) == "" {
+			return store.Page[ui.Hit]{}, nil
+		}
 		found, err := p.Billing.Search(r.Context(), r.Principal, query, after)
 		return ui.Hits(found, func(d billing.Document) ui.Hit {
 			return ui.Hit{

@@ -43,12 +43,14 @@ func Billing(a *Area) platform.Feature {
 			}},
 			Tabs: []ui.MenuItem{
 				{Position: 10, Section: "billing", Label: i18n.M("billing.invoices"), URL: "/billing", Permission: authz.ManageBilling},
+				{Position: 15, Section: "billing", Label: i18n.M("billing.reports"), URL: reportsPath, Permission: authz.ManageBilling},
 				{Position: 20, Section: "billing", Label: i18n.M("receipts.all"), URL: "/receipts", Permission: authz.ViewAudit, Kinds: sellers},
 			},
-			Routes:  p.staffRoutes(),
-			Finders: []ui.Finder{p.finder(authz.ManageBilling)},
-			Todos:   []ui.TodoSource{a.InvoiceTodos, a.repairTodos},
-			Setup:   []ui.SetupSource{p.setup},
+			Routes:    p.staffRoutes(),
+			Endpoints: billingAPI{a}.staffEndpoints(),
+			Finders:   []ui.Finder{p.finder(authz.ManageBilling)},
+			Todos:     []ui.TodoSource{a.InvoiceTodos, a.repairTodos},
+			Setup:     []ui.SetupSource{p.setup},
 		},
 		Portal: platform.Site{
 			Menu: []ui.MenuItem{{
@@ -57,14 +59,15 @@ func Billing(a *Area) platform.Feature {
 			}},
 			Routes: append(p.sharedRoutes(authz.ViewInvoices),
 				ui.Handle("GET /billing", authz.ViewInvoices, ui.Show(statementPage{p}))),
-			Finders: []ui.Finder{p.finder(authz.ViewInvoices)},
+			Finders:   []ui.Finder{p.finder(authz.ViewInvoices)},
+			Endpoints: billingAPI{a}.sharedEndpoints(),
 		},
 		Tasks: []jobs.Task{{Name: "retention", Every: time.Minute, Run: func(ctx context.Context) error {
 			return a.DB.Update(ctx, billing.AnonymiseExpired)
 		}}},
 		Data: privacy.Data{
 			Personal: []string{"billing_terms", "billing_reservations"},
-			Retained: map[string]string{"invoices": accounting, "account_entries": accounting},
+			Retained: map[string]string{"invoices": accounting, "account_entries": accounting, "allocations": accounting},
 			Erase:    a.restrictInvoices,
 			Notice:   billing.Notice,
 			Export:   billing.Export,

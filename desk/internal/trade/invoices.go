@@ -18,6 +18,7 @@ type documentView struct {
 	Status      ui.Cell
 	AccountPath string
 	OrderPath   string // empty unless the user can open the invoiced repair order
+	Payments    ui.Table
 	Forms       []form.View
 }
 
@@ -31,6 +32,11 @@ func (p documentPage) Render(r *ui.Request, errs form.Errors) error {
 		return err
 	}
 	view := documentView{Detail: d, Status: p.statusCell(d.Document), AccountPath: "/billing"}
+	allocations, err := p.Billing.Allocations(r.Context(), r.Principal, d.Document)
+	if err != nil {
+		return err
+	}
+	view.Payments = allocationTable(d.Seller, allocations, false)
 	if id := d.RepairOrder(); id != "" && r.Principal.Can(authz.EnterVisits) {
 		view.OrderPath = "/visit/" + id
 	}

@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -85,6 +86,8 @@ type view struct {
 	Tiles    []ui.Cell
 	Filter   *form.View
 	Sections []section
+
+	section string // of the menu; empty for parts
 }
 
 // section is part of a page. All fields are optional. A form with a title is shown collapsed, and a table without
@@ -113,7 +116,7 @@ func (v *view) tile(name string, value i18n.Message) {
 }
 
 func (v *view) render(r *ui.Request, status int) error {
-	section := "parts"
+	section := cmp.Or(v.section, "parts")
 	if r.URL.Path == tokensPath {
 		section = "flows"
 	}

@@ -261,17 +261,19 @@ func TestPaymentImportIsAtomicAndRepeatable(t *testing.T) {
 		"2026-12-31;5;;;1":                 "reference",
 		"2026-12-31;5;T2;;1":               "reference",
 		"2026-12-30;20;T1;;1":              "reference",
+		"2026-12-31;5;T2;;2":               "reference",
+		"2026-12-31;-26;T3;;1":             "amount",
 		"2026-12-31;5;T3;;9":               "customer",
 		"2026-12-31;5;T3;INV-2026-00001;2": "invoice",
 	} {
-		_, err := f.ImportPayments(t.Context(), admin, []byte(good+row))
+		_, err := f.ImportPayments(t.Context(), admin, []byte(good+row), billing.ImportOptions{})
 		f.refuses(err, i18n.M("form.table.cell", "row", "4", "column", column))
 	}
 	respelt := strings.NewReplacer("30.12.2026", "30/12/2026", "2026-12-31", "20261231").Replace(good)
-	for i, expected := range []billing.ImportResult{{Added: 2}, {Skipped: 2}, {Skipped: 2}} {
-		result, err := f.ImportPayments(t.Context(), admin, []byte([]string{good, good, respelt}[i]))
+	for i, expected := range []billing.Outcome{billing.Added, billing.Recorded, billing.Recorded} {
+		result, err := f.ImportPayments(t.Context(), admin, []byte([]string{good, good, respelt}[i]), billing.ImportOptions{})
 		f.must(err)
-		want(t, "result", result, expected)
+		want(t, "rows "+string(expected), result.Count(expected), 2)
 		want(t, "balance", f.state().Balance.Hundredths, 95_00)
 	}
 }

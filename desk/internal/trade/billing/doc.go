@@ -5,6 +5,9 @@
 // credit note or a negative payment corrects them. Amounts are integers in hundredths of the currency unit, and VAT
 // is rounded once per document.
 //
+// A credit note reduces its own invoice. A payment settles invoices through allocations, which later rows can reverse.
+// Payments are allocated as soon as an invoice is open, so the open invoices add up to a positive balance.
+//
 // Methods that take a principal check permissions. Functions that take a transaction are for use by other services,
 // which must check permissions themselves and roll back after an error.
 //

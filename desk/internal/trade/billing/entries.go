@@ -24,6 +24,7 @@ func (k Kind) Label() i18n.Message { return i18n.M("billing.kind." + string(k)) 
 
 // Entry is one debit or credit on a customer's account.
 type Entry struct {
+	ID        int64
 	Kind      Kind
 	Day       string
 	Reference string // the document's number, or the bank's reference of a payment
@@ -31,42 +32,53 @@ type Entry struct {
 	Receipt   int64
 	Amount    int64 // increase in the customer's debt, in hundredths
 	Balance   int64 // account balance after this entry
+	Reverses  int64 // ID of the payment that this entry undoes, or 0
 
 	customer int64
 	formID   string
 }
 
 const (
-	entryColumns  = "kind, day, reference, coalesce(invoice, 0), receipt, amount, balance, customer"
+	entryColumns  = "kind, day, reference, coalesce(invoice, 0), receipt, amount, balance, customer, id, coalesce(reverses, 0)"
 	selectBalance = `SELECT balance FROM account_entries WHERE customer = ?1 ORDER BY id DESC LIMIT 1`
 )
 
+// targets returns the fields in the order of entryColumns.
+func (e *Entry) targets() []any {
+	return []any{&e.Kind, &e.Day, &e.Reference, &e.Document, &e.Receipt, &e.Amount, &e.Balance, &e.customer, &e.ID, &e.Reverses}
+}
+
 func scanEntry(row store.Row) (e Entry, err error) {
-	err = row.Scan(&e.Kind, &e.Day, &e.Reference, &e.Document, &e.Receipt, &e.Amount, &e.Balance, &e.customer)
+	err = row.Scan(e.targets()...)
 	return e, err
 }
 
-// post appends an entry to an account. If invoice is not the zero Document, the entry is applied to that invoice
-// first.
-func (s *Service) post(tx *store.Tx, e Entry, invoice Document) error {
-	balance, err := store.Value[int64](tx, `INSERT INTO account_entries
-		(customer, amount, balance, form_id, kind, day, reference, invoice, receipt)
-		VALUES (?1, ?2, ?2 + coalesce((`+selectBalance+`), 0), nullif(?3, ''), ?4, ?5, ?6, nullif(?7, 0), ?8)
-		RETURNING balance`, e.customer, e.Amount, e.formID, e.Kind, e.Day, e.Reference, e.Document, e.Receipt)
+// post appends an entry to an account and allocates it. If invoice is not the zero Document, the entry is applied to
+// that invoice first.
+func (s *Service) post(tx *store.Tx, e Entry, invoice Document) (err error) {
+	unallocated := int64(0)
+	if e.Kind == PaymentKind {
+		unallocated = -e.Amount
+	}
+	e.ID, err = store.Value[int64](tx, `INSERT INTO account_entries
+		(customer, amount, balance, form_id, kind, day, reference, invoice, receipt, unallocated, reverses)
+		VALUES (?1, ?2, ?2 + coalesce((`+selectBalance+`), 0), nullif(?3, ''), ?4, ?5, ?6, nullif(?7, 0), ?8, ?9, nullif(?10, 0))
+		RETURNING id`, e.customer, e.Amount, e.formID, e.Kind, e.Day, e.Reference, e.Document, e.Receipt, unallocated, e.Reverses)
+	switch {
+	case err != nil:
+	case e.Kind == InvoiceKind:
+		err = addOutstanding(tx, invoice.ID, e.Amount)
+	case e.Kind == CreditKind:
+		err = deduct(tx, invoice.ID, -e.Amount)
+	case e.Amount > 0:
+		err = fund(tx, e)
+	case invoice.ID != 0:
+		err = direct(tx, e, invoice.ID)
+	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(
-		tx.Exec(`UPDATE invoices SET outstanding = min(max(outstanding + ?, 0), ?) WHERE id = ?`,
-			e.Amount, invoice.Total().Hundredths, invoice.ID),
-		// Apply any remaining credit to the oldest invoices first, so that only the newest invoices stay
-		// outstanding.
-		tx.Exec(`UPDATE invoices SET outstanding = max(outstanding - excess, 0)
-			FROM (SELECT id AS unpaid, sum(outstanding) OVER (ORDER BY id DESC) - ? AS excess
-				FROM invoices WHERE customer = ? AND outstanding > 0)
-			WHERE id = unpaid AND excess > 0`, balance, e.customer),
-		s.warnOfLimit(tx, e.customer),
-	)
+	return errors.Join(settle(tx, e.customer), s.warnOfLimit(tx, e.customer))
 }
 
 // Statement is an account with a page of its entries, newest first.

@@ -77,26 +77,38 @@ func (s *Service) Debts(ctx context.Context, by authz.Principal) (Debts, error) 
 }
 
 // Search returns a page of the documents that the user may see and whose number matches a text. INV-2026-00012 matches
-// any start of that number, 2026-00012 and 12.
+// any start of that number, 2026-00012 and 12. A document also matches its order number, the start of its buyer's name,
+// and the bank's reference of a payment on it. An empty text matches all.
 func (s *Service) Search(ctx context.Context, by authz.Principal, text, after string) (store.Page[Document], error) {
 	if !mayView(by, by.Client) {
 		return store.Page[Document]{}, authz.ErrForbidden
 	}
+	typed := tidy(text)
 	text = strings.ToUpper(strings.Join(strings.Fields(text), "-"))
 	serial, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
 		serial = -1
 	}
 	// The recursion steps through the index to each series, of which there are only a few for each year.
-	query := store.Query{Descending: true, After: after, Args: []any{text, text + "~", text, serial}, Where: `id IN (
+	query := store.Query{Descending: true, After: after, Args: []any{text, text + "~", text, serial, typed, typed, typed, typed}, Where: `id IN (
 		WITH RECURSIVE known (series) AS (
 			SELECT min(series) FROM invoices
 			UNION ALL SELECT (SELECT min(series) FROM invoices WHERE series > known.series) FROM known WHERE series NOTNULL)
 		SELECT id FROM invoices WHERE number >= ? AND number < ?
 		UNION ALL SELECT id FROM known CROSS JOIN invoices
 			ON number = substr(known.series, 1, instr(known.series, '-')) || ?
-		UNION ALL SELECT id FROM known CROSS JOIN invoices USING (series) WHERE sequence = ?)`}
-	if by.Client != 0 {
+		UNION ALL SELECT id FROM known CROSS JOIN invoices USING (series) WHERE sequence = ?
+		UNION ALL SELECT id FROM invoices WHERE lower(content ->> 'reference') = lower(?) AND +restricted_until = ''
+		UNION ALL SELECT id FROM invoices WHERE lower(content ->> '$.buyer.name') BETWEEN lower(?) AND lower(?) || char(1114111)
+			AND +restricted_until = ''
+		UNION ALL SELECT a.invoice FROM account_entries e CROSS JOIN allocations a ON payment = e.id
+			WHERE kind = 'payment' AND reference = ?)`}
+	switch {
+	case typed == "" && by.Client != 0:
+		query.Where, query.Args = "id IN (SELECT invoice FROM account_entries WHERE customer = ?)", []any{by.Client}
+	case typed == "":
+		query.Where, query.Args = "true", nil
+	case by.Client != 0:
 		query.Where, query.Args = query.Where+" AND +customer = ?", append(query.Args, by.Client)
 	}
 	return s.list(ctx, query)

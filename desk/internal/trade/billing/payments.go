@@ -30,18 +30,32 @@ type Payment struct {
 	Reference string // the bank's unique reference
 }
 
-// RecordPayment records a payment. Repeating the call with the same form ID has no further effect.
+// RecordPayment records a payment from a form. Repeating the call with the same form ID has no further effect.
 func (s *Service) RecordPayment(ctx context.Context, by authz.Principal, formID string, in Payment) error {
-	return s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
-		if !drafts.ValidID(formID) {
-			return drafts.ErrInvalidForm
-		}
-		p, err := in.resolve(tx, scalar.UnknownOrder)
+	if err := by.Require(authz.ManageBilling); err != nil || !drafts.ValidID(formID) {
+		return cmp.Or[error](err, drafts.ErrInvalidForm)
+	}
+	_, err := s.recordOnce(ctx, by, formID, in)
+	return err
+}
+
+// SubmitPayment is like RecordPayment, but takes another program's idempotency key and returns the payment's ID.
+func (s *Service) SubmitPayment(ctx context.Context, by authz.Principal, key string, in Payment) (int64, error) {
+	if key == "" || !form.IsText(key, maxField) {
+		return 0, fieldError("Idempotency-Key", i18n.M("parts.error.text", "limit", maxField))
+	}
+	return s.recordOnce(ctx, by, "api/"+key, in)
+}
+
+func (s *Service) recordOnce(ctx context.Context, by authz.Principal, key string, in Payment) (id int64, err error) {
+	const selectByKey = `SELECT ` + entryColumns + ` FROM account_entries WHERE form_id = ?`
+	err = s.update(ctx, by, authz.ManageBilling, func(tx *store.Tx) error {
+		p, err := in.resolve(tx)
 		if err != nil {
 			return err
 		}
-		earlier, err := store.One(tx, scanEntry, `SELECT `+entryColumns+` FROM account_entries WHERE form_id = ?`, formID)
-		if err == nil && !p.matches(earlier) {
+		earlier, err := store.One(tx, scanEntry, selectByKey, key)
+		if id = earlier.ID; err == nil && !p.matches(earlier) {
 			return store.ErrConflict
 		}
 		if !errors.Is(err, store.ErrNotFound) {
@@ -50,10 +64,30 @@ func (s *Service) RecordPayment(ctx context.Context, by authz.Principal, formID 
 		if recorded, err := p.isRecorded(tx); recorded || err != nil {
 			return cmp.Or(err, errReferenceUsed)
 		}
-		p.formID = formID
-		return s.pay(tx, by, p)
+		p.formID = key
+		if err := s.pay(tx, by, p); err != nil {
+			return err
+		}
+		recorded, err := store.One(tx, scanEntry, selectByKey, key)
+		id = recorded.ID
+		return err
 	})
+	return id, err
 }
+
+var errUnknownInvoice = fieldError("invoice", i18n.M("billing.unknown_invoice"))
+
+func findInvoice(tx *store.Tx, number string) (Document, error) {
+	d, err := store.One(tx, scanDocument, selectDocuments+`number = ? AND credits IS NULL`, strings.ToUpper(tidy(number)))
+	if errors.Is(err, store.ErrNotFound) {
+		return d, errUnknownInvoice
+	}
+	return d, err
+}
+
+// inForce is an SQL condition for a payment that is neither reversed nor a reversal.
+const inForce = `kind = 'payment' AND reverses IS NULL
+	AND NOT EXISTS (SELECT 1 FROM account_entries r WHERE r.reverses = account_entries.id)`
 
 var errReferenceUsed = fieldError("reference", i18n.M("billing.reference_used"))
 
@@ -66,16 +100,12 @@ type validPayment struct {
 	invoice Document // zero if the payment is not for a particular invoice
 }
 
-func (in Payment) resolve(tx *store.Tx, order scalar.Order) (p validPayment, err error) {
+func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
 	p.Kind, p.Reference = PaymentKind, tidy(in.Reference)
 	p.customer, _ = strconv.ParseInt(in.Customer, 10, 64) // a malformed number matches no customer
-	if number := strings.ToUpper(tidy(in.Invoice)); number != "" {
-		p.invoice, err = store.One(tx, scanDocument, selectDocuments+`number = ? AND credits IS NULL`, number)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return p, err
-		}
-		if err != nil || in.Customer != "" && p.customer != p.invoice.Customer {
-			return p, fieldError("invoice", i18n.M("billing.unknown_invoice"))
+	if tidy(in.Invoice) != "" {
+		if p.invoice, err = findInvoice(tx, in.Invoice); err != nil || in.Customer != "" && p.customer != p.invoice.Customer {
+			return p, cmp.Or(err, errUnknownInvoice)
 		}
 		p.customer, p.Document = p.invoice.Customer, p.invoice.ID
 	}
@@ -96,7 +126,7 @@ func (in Payment) resolve(tx *store.Tx, order scalar.Order) (p validPayment, err
 	} else if p.paid.Currency != a.Seller.Currency {
 		errs["amount"] = i18n.M("billing.wrong_currency", "currency", a.Seller.Currency)
 	}
-	if p.Day, err = scalar.ParseDay(in.Date, order); errors.Is(err, scalar.ErrDateOrder) {
+	if p.Day, err = scalar.ParseDay(in.Date, scalar.UnknownOrder); errors.Is(err, scalar.ErrDateOrder) {
 		errs["date"] = i18n.M("billing.date_order")
 	} else if p.Day < "2000" || p.Day > a.Seller.localTime(tx.Now()).Format(time.DateOnly) {
 		errs["date"] = i18n.M("billing.bad_date")
@@ -116,7 +146,7 @@ func (p validPayment) matches(e Entry) bool {
 // one transfer pays several invoices. Any other reuse of a reference is an error.
 func (p validPayment) isRecorded(tx *store.Tx) (bool, error) {
 	earlier, err := store.One(tx, scanEntry, `SELECT `+entryColumns+` FROM account_entries
-		WHERE customer = ?1 AND reference = ?2 AND ?2 <> '' AND kind = 'payment'
+		WHERE customer = ?1 AND reference = ?2 AND ?2 <> '' AND `+inForce+`
 			AND (invoice IS NULL OR ?3 IN (0, invoice))`, p.customer, p.Reference, p.Document)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -128,6 +158,14 @@ func (p validPayment) isRecorded(tx *store.Tx) (bool, error) {
 }
 
 func (s *Service) pay(tx *store.Tx, by authz.Principal, p validPayment) (err error) {
+	if p.Amount > 0 && p.Reverses == 0 {
+		paid, err := store.Value[int64](tx,
+			`SELECT -coalesce(sum(amount), 0) FROM account_entries WHERE customer = ? AND kind = 'payment'`, p.customer)
+		if err != nil || p.Amount > paid {
+			limit := scalar.Amount{Hundredths: max(paid, 0), Currency: p.paid.Currency}
+			return cmp.Or(err, fieldError("amount", i18n.M("billing.over_refund", "paid", limit)))
+		}
+	}
 	event := audit.Event{Account: by.Account, Action: "payment.recorded", Subject: customerSubject(p.customer)}
 	p.Receipt, err = receipts.Record(tx, event, p.customer,
 		receipt.Fact{Name: "invoice", Value: p.invoice.Number},

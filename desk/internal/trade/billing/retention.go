@@ -122,9 +122,11 @@ func Export(e *privacy.Export) error {
 	return errors.Join(
 		e.CustomerRows("billing_terms", `SELECT terms AS terms_json FROM billing_terms`+own),
 		e.CustomerRows("uninvoiced_orders", `SELECT source, net AS net_hundredths FROM billing_reservations`+own),
-		e.CustomerRows("invoices", `SELECT number, outstanding AS outstanding_hundredths, content AS content_json
+		e.CustomerRows("invoices", `SELECT id, number, outstanding AS outstanding_hundredths, content AS content_json
 			FROM invoices`+own+` ORDER BY id`),
-		e.CustomerRows("account_entries", `SELECT kind, day, reference, amount AS amount_hundredths
+		e.CustomerRows("allocations", `SELECT payment, invoice, refund, amount AS amount_hundredths
+			FROM allocations`+own+` ORDER BY id`),
+		e.CustomerRows("account_entries", `SELECT id, kind, day, reference, amount AS amount_hundredths
 			FROM account_entries`+own+` ORDER BY id`),
 	)
 }

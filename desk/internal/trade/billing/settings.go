@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -111,6 +112,10 @@ func (s *Service) SaveSeller(ctx context.Context, by authz.Principal, seller Sel
 		}
 		if inUse && stored.Revision > 0 && stored.Currency != seller.Currency {
 			return form.Errors{"currency": i18n.M("billing.wrong_currency", "currency", stored.Currency)}
+		}
+		priced, err := store.Value[string](tx, `SELECT coalesce(max(currency), '') FROM catalogue_versions`)
+		if err != nil || priced != "" && priced != seller.Currency && stored.Currency != seller.Currency {
+			return cmp.Or(err, fieldError("currency", i18n.M("billing.wrong_currency", "currency", priced)))
 		}
 		seller.Revision++
 		text, err := json.Marshal(seller)
