@@ -179,6 +179,15 @@ func TestWornAndWarrantyParts(t *testing.T) {
 	p.clerk.Get(repair).Shows(verbatim("Front brake pads"), "50.00 EUR")
 	supply(p.vin)
 	p.clerk.Get(repair).Shows("100.00 EUR")
+	takeStep(p.clerk, order, "return", "description", "One too many.").Shows(msg("parts.error.on_repair"))
+	edited := p.clerk.Get(repair+"?go=on").Form("editor", "do", "save")
+	for name := range edited {
+		if strings.HasPrefix(name, "quantity") && edited.Get(name) != "" {
+			edited.Set(name, "0.5") // on each of the two delivered lines
+		}
+	}
+	p.clerk.SaveVisit(edited)
+	takeStep(p.clerk, order, "return", "description", "One too many.").Shows(msg("parts.return_title"))
 
 	// The dealer is a client of the manufacturer, where the vehicle is not assigned to it.
 	dealer := p.manufacturer.PortalUser(openShop(t, p.support), authz.ClientCustomer)

@@ -112,6 +112,10 @@ func TestPartsAPI(t *testing.T) {
 		rival.call(pattern, "", "", 404, "not_found")
 	}
 
+	const giveBack = `{"shipment": 1, "line": 1, "quantity": 1, "reason": "not_needed", "description": "Spare"}`
+	rival.call("POST /orders/{order}/returns", "r", giveBack, 404, "not_found")
+	buyer.call("POST /orders/{order}/returns", "r", giveBack, 200, `"R-1"`)
+
 	// Each of these requests also carries a valid session cookie.
 	rival.token = seller.token
 	for _, route := range d.PortalRoutes() {

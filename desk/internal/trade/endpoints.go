@@ -6,6 +6,7 @@ import (
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/api"
+	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/orders"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
@@ -56,6 +57,8 @@ func (a partsAPI) endpoints() []api.Endpoint {
 			Scope: readOrders, Handler: api.Handle(a.getOrder)},
 		{ID: "changeOrder", Pattern: "POST /orders/{order}", Summary: "Apply an action to an order",
 			Scope: writeOrders, Keyed: true, Handler: api.Handle(a.change)},
+		{ID: "requestReturn", Pattern: "POST /orders/{order}/returns", Summary: "Request the return of shipped parts",
+			Scope: writeOrders, Keyed: true, Handler: api.Handle(a.requestReturn)},
 		{ID: "getOrderResponse", Pattern: "GET /orders/{order}/response", Summary: "Get the UBL order response",
 			Scope: readOrders, Handler: api.Handle(a.document)},
 		{ID: "getDespatchAdvice", Pattern: "GET /orders/{order}/shipments/{shipment}",
@@ -160,6 +163,17 @@ func (a partsAPI) getOrder(r *ui.Request, _ api.None) (order, error) {
 
 func (a partsAPI) change(r *ui.Request, change orders.Change) (order, error) {
 	return orderOrError(a.Orders.Change(r.Context(), r.Principal, api.Key(r), pathID(r, "order"), change))
+}
+
+func (a partsAPI) requestReturn(r *ui.Request, d returnDraft) (requestedReturn, error) {
+	if pathID(r, "order") <= 0 {
+		return requestedReturn{}, store.ErrNotFound
+	}
+	id, err := a.Orders.Requests().Open(r.Context(), r.Principal, api.Key(r), orders.RequestDraft{
+		Order: pathID(r, "order"), Shipment: d.Shipment - 1, Line: d.Line - 1, Quantity: d.Quantity, Reason: d.Reason,
+		Description: d.Description,
+	}, nil)
+	return requestedReturn{id, (&orders.Request{ID: id}).Number()}, err
 }
 
 func (a partsAPI) document(r *ui.Request, _ api.None) (xmlDocument, error) {

@@ -115,3 +115,16 @@ func newOrder(o *orders.Order) order {
 	}
 	return view
 }
+
+type returnDraft struct {
+	Shipment    int    `json:"shipment" doc:"position in the order, from 1"`
+	Line        int    `json:"line" doc:"position in the shipment's despatch advice, from 1"`
+	Quantity    int64  `json:"quantity"`
+	Reason      string `json:"reason" doc:"not_needed, wrong_part or defective"`
+	Description string `json:"description"`
+}
+
+type requestedReturn struct {
+	ID     int64  `json:"id"`
+	Number string `json:"number"`
+}

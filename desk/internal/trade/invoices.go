@@ -7,6 +7,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
+	"github.com/milepost-log/milepost/desk/internal/trade/orders"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/export"
 )
 
@@ -18,6 +20,7 @@ type documentView struct {
 	Status      ui.Cell
 	AccountPath string
 	OrderPath   string // empty unless the user can open the invoiced repair order
+	PartsPath   string // empty unless the user can open the invoiced parts order
 	Payments    ui.Table
 	Forms       []form.View
 }
@@ -39,6 +42,9 @@ func (p documentPage) Render(r *ui.Request, errs form.Errors) error {
 	view.Payments = allocationTable(d.Seller, allocations, false)
 	if id := d.RepairOrder(); id != "" && r.Principal.Can(authz.EnterVisits) {
 		view.OrderPath = "/visit/" + id
+	}
+	if id := d.PartsOrder(); id != "" && d.RestrictedUntil == "" && r.Principal.Can(parts.ViewParts) {
+		view.PartsPath = orders.Path(ui.WholeNumber(id))
 	}
 	if r.Principal.Can(authz.ManageBilling) {
 		view.AccountPath = accountPath(d.Customer)

@@ -259,6 +259,15 @@ func actionFields(o *orders.Order, action orders.Action) (fields []form.Field) {
 			}
 		}
 		return []form.Field{choice("shipment", travelling)}
+	case orders.Reinvoice:
+		shipment := choice("shipment", nil)
+		for i, s := range o.Shipments {
+			if s.Invoice != 0 {
+				shipment.Options = append(shipment.Options, form.Option{Value: fmt.Sprint(i + 1), Label: shipmentName(i)})
+			}
+		}
+		shipment.Help = label("reinvoice.help")
+		return []form.Field{shipment}
 	case orders.Redirect:
 		return []form.Field{withValue(required("address", form.TextArea), o.Address)}
 	}

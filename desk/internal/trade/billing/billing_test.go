@@ -188,11 +188,12 @@ func TestBadInputChangesNothing(t *testing.T) {
 func TestCreditNotesAddUpToTheInvoice(t *testing.T) {
 	f := newFixture(t)
 	invoice := f.issue(draftOf(3, 10_03)) // the VAT is 6.02 on the whole invoice, but 2.01 on each item
-	for i, total := range []int64{12_04, 12_04, 12_03} {
+	for i, total := range []int64{12_04, 12_03, 12_04} {
 		note, err := f.credit(invoice, map[int]int64{0: 1})
 		f.must(err)
 		want(t, "number", note.Number, fmt.Sprintf("CN-2026-%05d", i+1))
 		want(t, "total", note.Total().Hundredths, total)
+		want(t, "rounding", note.Rounding, 0)
 	}
 	want(t, "balance", f.state().Balance.Hundredths, 0)
 	for _, quantities := range []map[int]int64{{0: 1}, {0: -1}, {7: 1}} {

@@ -11,6 +11,5 @@
 // Methods that take a principal check permissions. Functions that take a transaction are for use by other services,
 // which must check permissions themselves and roll back after an error.
 //
-// The package assumes one currency, and one VAT rate per document. It is not a general ledger or a payment
-// processor.
+// The package assumes one currency. It is not a general ledger or a payment processor.
 package billing

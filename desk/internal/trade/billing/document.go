@@ -75,6 +75,9 @@ type Content struct {
 	VAT      int64           `json:"vat"`
 	Rounding int64           `json:"rounding,omitempty"` // adjustment that makes the total equal an agreed amount
 
+	// VATByRate is set in a credit note, whose VAT also depends on how the invoice's earlier notes were rounded.
+	VATByRate map[int64]int64 `json:"vat_by_rate,omitempty"`
+
 	CreditedNumber     string        `json:"credited_number,omitempty"`
 	CreditedQuantities map[int]int64 `json:"credited_quantities,omitempty"` // keyed by invoice line index
 }
@@ -94,6 +97,9 @@ func (c Content) taxes() (taxes []ubl.Tax) {
 		}
 		taxes[i].Net += line.Total()
 		taxes[i].VAT = vatOn(taxes[i].Net, taxes[i].Rate)
+		if vat, ok := c.VATByRate[taxes[i].Rate]; ok {
+			taxes[i].VAT = vat
+		}
 	}
 	return taxes
 }
@@ -144,6 +150,14 @@ func (d Document) RepairOrder() string {
 	return ""
 }
 
+// PartsOrder returns the ID of the invoiced parts order, or "".
+func (d Document) PartsOrder() string {
+	if id, ok := strings.CutPrefix(d.Source, "order/"); ok {
+		return id
+	}
+	return ""
+}
+
 // Overdue reports whether the due date has passed without full payment.
 func (d Document) Overdue(now time.Time) bool {
 	return d.Outstanding > 0 && d.Due < d.Seller.today(now)
@@ -183,6 +197,12 @@ func (d Detail) Creditable() map[int]int64 {
 		}
 	}
 	return quantities
+}
+
+// Creditable is like Detail.Creditable, for the invoice with an ID.
+func Creditable(tx *store.Tx, invoice int64) (map[int]int64, error) {
+	d, err := loadDetail(tx, invoice)
+	return d.Creditable(), err
 }
 
 func loadDetail(tx *store.Tx, id int64) (d Detail, err error) {

@@ -36,6 +36,7 @@ type Draft struct {
 	Currency  string
 	Lines     []Line
 	Gross     bool // the prices include any VAT
+	Reissue   bool // an earlier invoice for this supply has already used up its reservation
 
 	Plate   string          // optional
 	Mileage scalar.Distance // optional
@@ -57,7 +58,10 @@ func (s *Service) Issue(tx *store.Tx, actor int64, draft Draft) (Document, error
 	if err != nil {
 		return Document{}, err
 	}
-	if err := setReservation(tx, d.Customer, d.Source, reserved-d.Net); err != nil {
+	if !draft.Reissue {
+		reserved -= d.Net
+	}
+	if err := setReservation(tx, d.Customer, d.Source, reserved); err != nil {
 		return Document{}, err
 	}
 	if err := s.insert(tx, &d, key, "INV", audit.Event{Account: actor, Action: "invoice.issued"}); err != nil {
@@ -196,6 +200,7 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 	if _, err = sumLines(note.Lines); err != nil {
 		return note, err
 	}
+	note.VATByRate = d.vatToCredit(note.taxes())
 	note.addUp()
 
 	netLeft, totalLeft := d.Net, d.Total().Hundredths
@@ -205,12 +210,31 @@ func (d Detail) creditNote(quantities map[int]int64) (note Document, err error) 
 	if note.Net > netLeft {
 		return note, refusal(i18n.M("billing.over_credit"))
 	}
-	// VAT is rounded separately on each credit note. Adjust for this, so that the credit notes for a fully credited
-	// invoice add up exactly to the invoice total.
+	// The last credit note also returns the invoice's rounding, so that the notes add up exactly to its total.
 	if note.Net == netLeft || note.Net+note.VAT > totalLeft {
 		note.Rounding = totalLeft - note.Net - note.VAT
 	}
 	return note, nil
+}
+
+// vatToCredit returns the VAT of a new credit note at each rate. It rounds the running total of all the notes, so
+// that their VAT adds up to the invoice's.
+func (d Detail) vatToCredit(taxes []ubl.Tax) map[int64]int64 {
+	vat := map[int64]int64{}
+	for _, tax := range taxes {
+		net, returned := tax.Net, int64(0)
+		for _, note := range d.CreditNotes {
+			for _, earlier := range note.taxes() {
+				if earlier.Rate == tax.Rate {
+					net, returned = net+earlier.Net, returned+earlier.VAT
+				}
+			}
+		}
+		if vat[tax.Rate] = vatOn(net, tax.Rate) - returned; tax.Net >= 0 {
+			vat[tax.Rate] = max(0, vat[tax.Rate]) // notes of earlier versions may have returned too much
+		}
+	}
+	return vat
 }
 
 // insert assigns the next number to a document, stores the document and notifies the customer.

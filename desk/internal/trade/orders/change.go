@@ -11,7 +11,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
-	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 )
@@ -21,25 +20,26 @@ type Action string
 
 // The actions.
 const (
-	Approve  Action = "approve"
-	Ship     Action = "ship"
-	Deliver  Action = "deliver"
-	Fit      Action = "fit" // adds the parts to a repair order that was opened after their delivery
-	Redirect Action = "redirect"
-	Cancel   Action = "cancel" // also rejects an order that awaits approval
+	Approve   Action = "approve"
+	Ship      Action = "ship"
+	Deliver   Action = "deliver"
+	Fit       Action = "fit" // adds the parts to a repair order that was opened after their delivery
+	Redirect  Action = "redirect"
+	Cancel    Action = "cancel"    // also rejects an order that awaits approval
+	Reinvoice Action = "reinvoice" // credits a shipment's invoice, and issues it again with the current billing details
 )
 
 // Actions lists every action.
-var Actions = []Action{Approve, Ship, Deliver, Fit, Redirect, Cancel}
+var Actions = []Action{Approve, Ship, Deliver, Fit, Redirect, Cancel, Reinvoice}
 
 // Change is an action with its arguments.
 type Change struct {
-	Action     Action  `json:"action" doc:"approve, ship, deliver, fit, redirect or cancel"`
+	Action     Action  `json:"action" doc:"approve, ship, deliver, fit, redirect, cancel or reinvoice"`
 	Revision   int64   `json:"revision" doc:"the order's current revision"`
 	Address    string  `json:"address,omitempty" doc:"for redirect"`
 	Quantities []int64 `json:"quantities,omitempty" doc:"for ship: one number for each line of the order"`
 	Tracking   string  `json:"tracking,omitempty" doc:"for ship"`
-	Shipment   int64   `json:"shipment,omitempty" doc:"for deliver: the shipment's position, from 1"`
+	Shipment   int64   `json:"shipment,omitempty" doc:"for deliver and reinvoice: the shipment's position, from 1"`
 }
 
 var errWrongState = i18n.NewError("desk_conflict", i18n.M("parts.error.state"))
@@ -65,6 +65,9 @@ func (o *Order) Allows(by authz.Principal, action Action) error {
 		permitted, possible = supplier, slices.ContainsFunc(o.Lines, func(l Line) bool { return l.ToFit > 0 })
 	case Redirect:
 		permitted, possible = buyer || supplier, o.outstanding() && o.Method != Pickup
+	case Reinvoice:
+		permitted = by.Can(authz.ManageBilling)
+		possible = slices.ContainsFunc(o.Shipments, func(s Shipment) bool { return s.Invoice != 0 })
 	case Cancel:
 		permitted, possible = buyer || supplier || approver && o.State.Undecided(), o.outstanding()
 	}
@@ -108,6 +111,8 @@ func (op operation) change(o *Order, c Change) (err error) {
 		return op.ship(o, c)
 	case Deliver:
 		return op.deliver(o, c.Shipment)
+	case Reinvoice:
+		return op.reinvoice(o, c.Shipment)
 	case Fit:
 		if fitted, err := op.fit(o); err != nil || !fitted {
 			return cmp.Or[error](err, form.Errors{"": i18n.M("parts.error.no_repair")})
@@ -184,34 +189,11 @@ func (op operation) ship(o *Order, c Change) error {
 	if o.Method == Consolidated && o.outstanding() {
 		return form.Errors{"quantities": i18n.M("parts.error.consolidated")}
 	}
-	if err := op.invoice(o, &shipment); err != nil {
+	o.Shipments = append(o.Shipments, shipment)
+	if err := op.invoice(o, len(o.Shipments)-1, nil); err != nil {
 		return err
 	}
-	o.Shipments = append(o.Shipments, shipment)
 	return op.commit(o, "parts.shipped")
-}
-
-// invoice issues the invoice for a new shipment. The delivery fee is charged with the order's first shipment.
-func (op operation) invoice(o *Order, shipment *Shipment) error {
-	var lines []billing.Line
-	for _, shipped := range shipment.Lines {
-		l := o.Lines[shipped.Line]
-		lines = append(lines, billing.Line{
-			Item: l.Number, Description: l.Name, Quantity: shipped.Quantity, Unit: l.Unit, UnitPrice: l.Price,
-		})
-	}
-	if len(o.Shipments) == 0 && o.Fee > 0 {
-		lines = append(lines, billing.Line{Description: o.Method.Label().String(), Quantity: 1, UnitPrice: o.Fee})
-	}
-	if o.Client == 0 || !slices.ContainsFunc(lines, func(l billing.Line) bool { return l.UnitPrice > 0 }) {
-		return nil
-	}
-	invoice, err := op.Billing.Issue(op.tx, op.by.Account, billing.Draft{
-		Key: fmt.Sprint(o.source(), "/", len(o.Shipments)+1), Customer: o.Client, Source: o.source(),
-		Reference: cmp.Or(o.Reference, o.Number()), Currency: o.Currency, Lines: lines,
-	})
-	shipment.Invoice = invoice.ID
-	return err
 }
 
 func (op operation) deliver(o *Order, position int64) error {

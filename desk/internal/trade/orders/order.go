@@ -101,8 +101,8 @@ type Shipment struct {
 	Day       string        `json:"day"`
 	Address   string        `json:"address"`
 	Tracking  string        `json:"tracking"`
-	Lines     []ShippedLine `json:"lines"`   // in the same sequence as the lines of the invoice
-	Invoice   int64         `json:"invoice"` // invoice ID; 0 if nothing was charged
+	Lines     []ShippedLine `json:"lines"`   // in the same sequence as the lines of the invoice; see Omitted
+	Invoice   int64         `json:"invoice"` // ID of the latest invoice; 0 if nothing was charged
 	Delivered bool          `json:"delivered"`
 }
 
@@ -110,10 +110,11 @@ type Shipment struct {
 type ShippedLine struct {
 	Line        int   `json:"line"` // index in Order.Lines
 	Quantity    int64 `json:"quantity"`
-	Outstanding int64 `json:"outstanding"` // quantity that remained to be shipped after this shipment
-	Returned    int64 `json:"returned"`    // quantity returned, including returns that await a decision
-	Withheld    int64 `json:"withheld"`    // the part of Returned that was deducted from Line.ToFit
-	Warehouse   int64 `json:"warehouse"`   // ID of the warehouse that restocks any returns
+	Outstanding int64 `json:"outstanding"`       // quantity that remained to be shipped after this shipment
+	Returned    int64 `json:"returned"`          // quantity returned, including returns that await a decision
+	Withheld    int64 `json:"withheld"`          // the part of Returned that was deducted from Line.ToFit
+	Warehouse   int64 `json:"warehouse"`         // ID of the warehouse that restocks any returns
+	Omitted     bool  `json:"omitted,omitempty"` // the latest invoice lacks this line, because all of it had been returned
 }
 
 // Event is a step in the history of an order or request.

@@ -15,7 +15,6 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
-	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 )
 
@@ -221,7 +220,10 @@ func (op operation) countReturn(r *Request, change int64) error {
 		shipped.withhold(&o.Lines[shipped.Line], change)
 	}
 	r.Client, r.Part, r.VIN = o.Client, o.Lines[shipped.Line].Number, o.Lines[shipped.Line].VIN
-	return save(op.tx, o)
+	if err := save(op.tx, o); err != nil || change < 0 || r.Reason == defective {
+		return err
+	}
+	return op.checkNotCharged(o, o.Lines[shipped.Line])
 }
 
 // withhold updates Line.ToFit after the returned quantity has changed, so that returned parts are not added to a
@@ -293,16 +295,10 @@ func (op operation) credit(r *Request) error {
 	if err != nil {
 		return err
 	}
-	shipment := o.Shipments[r.Shipment]
-	shipped := shipment.Lines[r.Line]
+	shipped := o.Shipments[r.Shipment].Lines[r.Line]
 	l := &o.Lines[shipped.Line]
-	if shipment.Invoice != 0 && l.Price > 0 {
-		note, err := op.Billing.Credit(op.tx, op.by.Account, billing.CreditDraft{
-			Key: r.source(), Invoice: shipment.Invoice, Reason: r.Number(), Quantities: map[int]int64{r.Line: r.Quantity},
-		})
-		if err := cmp.Or(err, op.by.CheckApproval(note.Total(), true)); err != nil {
-			return err
-		}
+	if err := op.creditReturn(o, r); err != nil {
+		return err
 	}
 	if r.Reason == defective {
 		return nil
