@@ -45,7 +45,7 @@ func (p accountsPage) Render(r *ui.Request, errs form.Errors) error {
 		documents, err = p.Billing.Documents(ctx, by, selection, r.Sort("documents"), r.FormValue("documents"))
 	} else {
 		selection = ""
-		documents, err = p.Billing.Search(ctx, by, query, r.FormValue("documents"))
+		documents, err = p.Billing.SearchAll(ctx, by, query, r.FormValue("documents"))
 	}
 	if err != nil {
 		return err

@@ -79,7 +79,7 @@ type invoice struct {
 }
 
 func (a billingAPI) listInvoices(r *ui.Request, _ api.None) (page[invoice], error) {
-	found, err := a.Billing.Search(r.Context(), r.Principal, r.FormValue("q"), r.FormValue("after"))
+	found, err := a.Billing.SearchAll(r.Context(), r.Principal, r.FormValue("q"), r.FormValue("after"))
 	return newPage(found, func(d billing.Document) invoice {
 		return invoice{
 			ID: d.ID, Kind: d.Kind(), Number: d.Number, Credits: d.Credits, Customer: d.Customer, Reference: d.Reference,

@@ -77,13 +77,22 @@ func (s *Service) Debts(ctx context.Context, by authz.Principal) (Debts, error) 
 }
 
 // Search returns a page of the documents that the user may see and whose number matches a text. INV-2026-00012 matches
-// any start of that number, 2026-00012 and 12. A document also matches its order number, the start of its buyer's name,
-// and the bank's reference of a payment on it. An empty text matches all.
+// any start of that number, 2026-00012 and 12. An empty text matches all.
 func (s *Service) Search(ctx context.Context, by authz.Principal, text, after string) (store.Page[Document], error) {
+	return s.search(ctx, by, text, nil, after)
+}
+
+// SearchAll is like Search, but a document also matches its order number, the start of its buyer's name, and the
+// bank's reference of a payment on it.
+func (s *Service) SearchAll(ctx context.Context, by authz.Principal, text, after string) (store.Page[Document], error) {
+	return s.search(ctx, by, text, tidy(text), after)
+}
+
+// search compares the fields other than the number with typed, which is a string, or nil to match none.
+func (s *Service) search(ctx context.Context, by authz.Principal, text string, typed any, after string) (store.Page[Document], error) {
 	if !mayView(by, by.Client) {
 		return store.Page[Document]{}, authz.ErrForbidden
 	}
-	typed := tidy(text)
 	text = strings.ToUpper(strings.Join(strings.Fields(text), "-"))
 	serial, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
@@ -104,9 +113,9 @@ func (s *Service) Search(ctx context.Context, by authz.Principal, text, after st
 		UNION ALL SELECT a.invoice FROM account_entries e CROSS JOIN allocations a ON payment = e.id
 			WHERE kind = 'payment' AND reference = ?)`}
 	switch {
-	case typed == "" && by.Client != 0:
+	case text == "" && by.Client != 0:
 		query.Where, query.Args = "id IN (SELECT invoice FROM account_entries WHERE customer = ?)", []any{by.Client}
-	case typed == "":
+	case text == "":
 		query.Where, query.Args = "true", nil
 	case by.Client != 0:
 		query.Where, query.Args = query.Where+" AND +customer = ?", append(query.Args, by.Client)

@@ -117,7 +117,7 @@ func TestReportsAgreeWithTheAccount(t *testing.T) {
 		billing.AgedDebt{Customer: 1, Name: "Vans & <Co>", Currency: "EUR", NotDue: 12_00, Days60: 180_00, Total: 192_00})
 	want(t, "all debts", all.Total, f.state().Balance.Hundredths)
 	for text, count := range map[string]int{"po-9": 2, "vans": 3, "taxis": 0, "": 3} {
-		found, err := f.Search(ctx, admin, text, "")
+		found, err := f.SearchAll(ctx, admin, text, "")
 		f.must(err)
 		want(t, "matches of "+text, len(found.Items), count)
 	}

@@ -1,7 +1,6 @@
 package orders
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
@@ -78,9 +78,8 @@ func (s *Service) checkClaim(ctx context.Context, by authz.Principal, id int64) 
 // SetMember records which member of the log a corporate client is. An empty name removes the link.
 func (s *Service) SetMember(ctx context.Context, by authz.Principal, client int64, member string) error {
 	return s.update(ctx, by, parts.PriceParts, func(op operation) error {
-		changed, err := op.tx.ExecCount(`UPDATE clients SET member = ? WHERE customer = ? AND kind = 'company'`, member, client)
-		if err != nil || changed == 0 {
-			return cmp.Or(err, store.ErrNotFound)
+		if err := clientaccounts.SetMember(op.tx, client, member); err != nil {
+			return err
 		}
 		return op.auditTerms(fmt.Sprint("customer/", client))
 	})
