@@ -1,7 +1,7 @@
 package desk
 
 import (
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/verify"
 )
 

@@ -3,7 +3,8 @@
 //
 // The package compiles to three programs. Two of them target js/wasm and run in the page. The smaller one gives the
 // verdict. The larger one, built with the tag "report", is loaded on request and writes the evidence report and
-// verifies timestamps. Neither reads files or opens connections. On any other platform the command writes the page:
+// verifies timestamps and receipts. Neither reads files or opens connections. On any other platform the command
+// writes the page:
 //
 //	go run ./cmd/checker checker.html
 //

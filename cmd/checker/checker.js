@@ -65,7 +65,10 @@ const check = async ({ withoutVIN = false } = {}) => {
 			policy: await trust.slice(0, proof.dataset.max).text(),
 			vin: withoutVIN ? "" : vin.value, dashboard: "", unit: "", now: Date.now(),
 		};
+		const receipt = isReceipt(request.file);
+		if (receipt) await load("reporter");
 		if (current !== generation) return;
+		if (receipt) return showReceipts(request);
 		const a = verdictOf(request);
 		if (a.error) notify(() => [t("failed"), verdictOf(request).error]);
 		else if (a.askVIN && !withoutVIN) askVIN();
@@ -92,7 +95,27 @@ const show = (a, request) => {
 			makeReport({ ...request, summary: true }, b, (url) => download(url, request.name + ".summary.html")),
 		checkTimestamps: () => load("reporter").then(() => milepostOutside({ ...request, lang })),
 	}));
-	redraw = () => show(verdictOf(request), request);
+	reveal(() => show(verdictOf(request), request));
+};
+
+const receiptHeader = "milepost/receipt@";
+const isReceipt = (bytes) => new TextDecoder().decode(bytes.subarray(0, receiptHeader.length)) === receiptHeader;
+
+const showReceipts = (request) => {
+	const a = milepostReceipts({ ...request, lang });
+	if (a.error) return notify(() => [t("failed"), a.error]);
+	const compare = async (file) => {
+		if (file.size > proof.dataset.max) return notify(() => [t("too_large")]);
+		showReceipts({ ...request, other: new Uint8Array(await file.arrayBuffer()) });
+	};
+	reset();
+	answer.append(...receiptView(a, { compare, restart }));
+	reveal(() => showReceipts(request));
+};
+
+// reveal replaces the form with the answer. The callback draws the answer again after a change of language.
+const reveal = (draw) => {
+	redraw = draw;
 	form.hidden = true;
 	byID("another").hidden = false;
 	const heading = answer.querySelector("h1");
@@ -200,6 +223,8 @@ const followLink = async () => {
 		reset();
 		setVINOnly(false);
 		notify(notice);
+	} else if ((await proof.files[0].slice(0, receiptHeader.length).text()) === receiptHeader) {
+		check(); // a receipt concerns no car, so it needs no VIN
 	}
 	return notice;
 };

@@ -177,3 +177,21 @@ const answerView = (a, request, actions) => {
 	];
 	return [top, element("div", "two", facts, events), element("p", "actions", buttons)];
 };
+
+// receiptView returns the elements of the result screen for a desk's receipts.
+const receiptView = (a, actions) => {
+	const heading = element("h1", "", element("strong", "", sign(""), a.lead), " ", a.rest);
+	const other = withAttributes(element("input", ""), { id: "other-receipt", type: "file" });
+	other.addEventListener("change", () => other.files[0] && actions.compare(other.files[0]));
+	const facts = (receipt) => withAttributes(element("dl", "receipt",
+		receipt.facts.flatMap(([name, value]) => [element("dt", "", name), element("dd", "", value)])), { lang: "en" });
+	return [
+		element("section", "answer " + a.state, withAttributes(heading, { tabindex: -1 })),
+		element("div", "two", a.receipts.map((receipt) => element("section", "", element("h2", "", receipt.heading), facts(receipt)))),
+		element("p", "", withAttributes(element("label", "", t("compare_receipt")), { for: other.id }), other),
+		collapsed(t("technical"),
+			a.technical.map((text) => withAttributes(paragraph(text), { lang: "en" })),
+			paragraph(t("fingerprint"), " ", element("code", "", a.fingerprint))),
+		element("p", "actions", button(t("another_file"), actions.restart, "main")),
+	];
+};

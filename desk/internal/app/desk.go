@@ -81,7 +81,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 	if base.DB, d.unlock, err = openDatabase(ctx, cfg); err != nil {
 		return nil, err
 	}
-	d.build(base, cfg.Page != nil)
+	d.build(base)
 	if err = d.install(); err == nil {
 		err = errors.Join(d.Submit.Start(ctx, founding.Genesis), d.Status.ForgetRemoved(ctx))
 	}
@@ -99,7 +99,7 @@ func Open(ctx context.Context, cfg Config) (_ *Desk, err error) {
 func (cfg Config) parse() (base platform.Config, err error) {
 	base = platform.Config{
 		Cluster: cfg.Cluster, Member: cfg.Member, SSO: cfg.SSO, WebhookAllow: cfg.WebhookAllow, Now: cfg.Now,
-		Logger: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
+		Logger: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), Checker: cfg.Page != nil,
 	}
 	if base.Now == nil {
 		base.Now = time.Now

@@ -12,7 +12,7 @@ import (
 
 // build creates the services of the areas from the bottom up, and lists the features. A feature comes after those
 // whose data it builds on.
-func (d *Desk) build(cfg platform.Config, checker bool) {
+func (d *Desk) build(cfg platform.Config) {
 	platformArea := platform.New(cfg)
 	registerArea := register.New(platformArea)
 	workshopArea := workshop.New(registerArea)
@@ -32,7 +32,7 @@ func (d *Desk) build(cfg platform.Config, checker bool) {
 
 		register.Customers(registerArea),
 		register.Clients(registerArea),
-		register.Vehicles(registerArea, checker),
+		register.Vehicles(registerArea),
 		register.Records(registerArea),
 		register.Recalls(registerArea),
 		register.Imports(registerArea),

@@ -10,8 +10,8 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing/billingtest"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/verify"
 )
 

@@ -10,11 +10,11 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/desktest"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing/billingtest"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -111,4 +111,45 @@ func TestReceiptsSurviveErasureRestoreAndRecovery(t *testing.T) {
 	d.Start()
 	download(offline)
 	download(first)
+}
+
+func TestReceiptsRevealAForkedOrder(t *testing.T) {
+	t.Parallel()
+	d := desktest.Start(t)
+	d.RegisterPortalKey()
+	ada := d.Hire("Ada", authz.Administrator)
+	buyer := d.PortalUser(openShop(t, ada), authz.ClientAdministrator)
+	order := orderPads(buyer, "").Path
+	erp := newAPIClient(t, buyer, "receipts:read")
+	download := func(action string) *receipt.Report {
+		t.Helper()
+		page := buyer.Get(order).Row(msg("audit.parts." + action)).URL(`^/receipts/\d+$`)
+		file, trust := buyer.WaitFor(page+"/file", "milepost/receipt@v1").HTML, buyer.Get(page+"/policy").HTML
+		erp.call("GET "+page, "", "", 200, "action: parts."+action)
+		policy, err := verify.ParsePolicy([]byte(trust))
+		desktest.Must(t, err)
+		report, err := receipt.Verify([]byte(file), verify.Options{Policy: policy, Now: d.Cluster.Now()})
+		desktest.Must(t, err)
+		return report
+	}
+	placed := download("placed")
+	d.Stop()
+	stale := copyDirectory(t, d.Config.Dir)
+	d.Start()
+	takeStep(ada, order, "ship", "tracking", "TRACK-1")
+	shipped := download("shipped")
+	for _, name := range []string{"shipment.1.tracking", "shipment.1.payment_due", "line.1.unit"} {
+		if receipt.Value(shipped.Facts, name) == "" {
+			t.Errorf("the receipt lacks %s", name)
+		}
+	}
+	d.Stop()
+	d.Config.Dir = stale
+	d.Start()
+	takeStep(ada, order, "cancel")
+	cancelled := download("cancelled")
+	got := fmt.Sprintln(receipt.Compare(placed, shipped), receipt.Compare(placed, cancelled), receipt.Compare(shipped, cancelled))
+	if got != "consecutive consecutive conflict\n" {
+		t.Errorf("the relations are %s", got)
+	}
 }

@@ -36,6 +36,7 @@ func (d *Desk) staffSite() ui.Config {
 func (d *Desk) portalSite() ui.Config {
 	site := d.site(d.PortalAuth, d.portal)
 	site.Origin, site.CookieName, site.Frame = d.PortalURL, "portal", d.portalFrame
+	site.Static = d.mountChecker
 	return site
 }
 

@@ -38,6 +38,7 @@ type Config struct {
 	URL     *url.URL // of the staff site
 	// PortalURL is nil if the portal is not served. Its services exist nevertheless.
 	PortalURL *url.URL
+	Checker   bool // both sites serve the checker page at /check
 
 	SSO          auth.SSOConfig
 	SMTP         *notify.SMTP

@@ -9,6 +9,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
+	"github.com/milepost-log/milepost/internal/receipt"
 )
 
 // receiptPages serves the receipts of audit events.
@@ -18,6 +19,7 @@ func (p receiptPages) routes(view authz.Permission) []ui.Route {
 	return []ui.Route{
 		ui.Handle("GET /receipts/{receipt}", view, p.showReceipt),
 		ui.Handle("GET /receipts/{receipt}/file", view, p.downloadReceipt),
+		ui.Handle("GET /receipts/{receipt}/policy", view, p.downloadPolicy),
 	}
 }
 
@@ -42,7 +44,7 @@ func subjectCell(event receipts.Event) ui.Cell {
 		facts[fact.Name] = fact.Value
 	}
 	return ui.Cell{
-		Text:   i18n.Raw(cmp.Or(facts["invoice"], facts["request"], facts["order"], facts["subject"])),
+		Text:   i18n.Raw(cmp.Or(facts["document"], facts["invoice"], facts["request"], facts["order"], facts["subject"])),
 		Detail: i18n.Raw(cmp.Or(facts["total"], facts["amount"])),
 	}
 }
@@ -72,7 +74,9 @@ func (p receiptPages) showReceipt(r *ui.Request) error {
 		receipts.Event
 		Status, Subject ui.Cell
 		Label           i18n.Message
-	}{event, anchorCell(event), subjectCell(event), actionLabel(event)}
+		Revision        int64
+		Checker         bool
+	}{event, anchorCell(event), subjectCell(event), actionLabel(event), receipt.Revision(event.Facts()), p.Checker}
 	return r.Render(http.StatusOK, r.Page("event-receipt", "billing", i18n.M("receipts.title")), view)
 }
 
@@ -83,4 +87,15 @@ func (p receiptPages) downloadReceipt(r *ui.Request) error {
 		return err
 	}
 	return r.Download(fmt.Sprintf("%d.milereceipt", id), "application/octet-stream", file)
+}
+
+func (p receiptPages) downloadPolicy(r *ui.Request) error {
+	if _, err := p.Receipts.Get(r.Context(), r.Principal, r.PathID("receipt")); err != nil {
+		return err
+	}
+	policy, err := p.Log.Policy()
+	if err != nil {
+		return err
+	}
+	return r.Download("trust.policy", "text/plain; charset=utf-8", []byte(policy.Text()))
 }

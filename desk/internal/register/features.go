@@ -104,10 +104,9 @@ func Clients(a *Area) platform.Feature {
 	}
 }
 
-// Vehicles is the search for vehicles, and each vehicle's card and files. The argument checker tells whether the
-// desk serves the page that verifies proof files in the browser.
-func Vehicles(a *Area, checker bool) platform.Feature {
-	p := vehiclePages{a, checker}
+// Vehicles is the search for vehicles, and each vehicle's card and files.
+func Vehicles(a *Area) platform.Feature {
+	p := vehiclePages{a}
 	return platform.Feature{
 		Name:        "register/vehicles",
 		Permissions: []authz.Permission{authz.ViewVehicles, authz.ShareVehicles, authz.ViewPrices},

@@ -26,10 +26,7 @@ const reportPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'n
 	"frame-ancestors 'none'"
 
 // vehiclePages serves the vehicle list and each vehicle's card.
-type vehiclePages struct {
-	*Area
-	Checker bool
-}
+type vehiclePages struct{ *Area }
 
 func (p vehiclePages) routes() []ui.Route {
 	tabs := VehicleTabRoutes(authz.ViewVehicles, func(r *ui.Request, vin string, tab VehicleTab) error {

@@ -1,7 +1,10 @@
 package trade
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/milepost-log/milepost/desk/internal/platform/api"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
@@ -11,12 +14,14 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/ui"
 	"github.com/milepost-log/milepost/desk/internal/trade/bank"
 	"github.com/milepost-log/milepost/desk/internal/trade/billing"
+	"github.com/milepost-log/milepost/desk/internal/trade/parts"
 	"github.com/milepost-log/milepost/internal/export"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
 var (
 	readAccounts  = api.Scope{Name: "accounts:read", Permission: authz.ManageBilling}
+	readReceipts  = api.Scope{Name: "receipts:read", Permission: parts.ViewParts} // the service checks each receipt
 	writePayments = api.Scope{Name: "payments:write", Permission: authz.ManageBilling}
 )
 
@@ -36,6 +41,8 @@ func (a billingAPI) sharedEndpoints() []api.Endpoint {
 	return []api.Endpoint{
 		{ID: "listInvoices", Pattern: "GET /invoices", Summary: "List or search invoices and credit notes, newest first",
 			Scope: readInvoices, Query: []string{"q", "after"}, Handler: api.Handle(a.listInvoices)},
+		{ID: "getReceipt", Pattern: "GET /receipts/{receipt}", Summary: "Get the receipt of an order, invoice or payment",
+			Scope: readReceipts, Handler: api.Handle(a.receipt)},
 	}
 }
 
@@ -59,6 +66,19 @@ func (a billingAPI) staffEndpoints() []api.Endpoint {
 		{ID: "getJournal", Pattern: "GET /accounts/journal", Summary: "Export a period's documents and payments as CSV",
 			Scope: readAccounts, Query: period, Handler: api.Handle(a.journal)},
 	}...)
+}
+
+type receiptFile []byte
+
+func (receiptFile) Format() (string, int64) { return "application/octet-stream", 0 }
+
+func (a billingAPI) receipt(r *ui.Request, _ api.None) (receiptFile, error) {
+	id := pathID(r, "receipt")
+	event, err := a.Receipts.Get(r.Context(), r.Principal, id)
+	if kind, _, _ := strings.Cut(event.Action, "."); !slices.Contains([]string{"parts", "invoice", "payment"}, kind) {
+		return nil, cmp.Or(err, store.ErrNotFound) // a token for trade must not read consents or other audit events
+	}
+	return a.Receipts.File(r.Context(), r.Principal, id)
 }
 
 type invoice struct {

@@ -68,6 +68,7 @@ type order struct {
 	Total     int64      `json:"total" doc:"as ordered, including the fee"`
 	Lines     []line     `json:"lines"`
 	Shipments []shipment `json:"shipments,omitempty"`
+	Receipt   int64      `json:"receipt,omitempty" doc:"ID of the receipt for this revision"`
 	Changes   []string   `json:"changes,omitempty" doc:"how the order differs from the buyer's request"`
 }
 
@@ -98,6 +99,9 @@ func newOrder(o *orders.Order) order {
 	view := order{
 		ID: o.ID, Revision: o.Revision, State: o.State, Client: o.Client, Buyer: o.ClientName, Day: o.Day, Terms: o.Terms,
 		Currency: o.Currency, Fee: o.Fee, Total: o.Total().Hundredths,
+	}
+	if len(o.Events) > 0 {
+		view.Receipt = o.Events[len(o.Events)-1].Receipt
 	}
 	for _, change := range o.Deviations() {
 		view.Changes = append(view.Changes, change.String())

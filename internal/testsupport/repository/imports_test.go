@@ -20,6 +20,7 @@ var layers = order{
 	// names to node, so it is under internal but belongs to the node's layer.
 	{"node", "internal/importing"},
 	{"log"},
+	{"internal/receipt"},             // the desk issues receipts, and the commands and the checker verify them
 	{"verify", "internal/effective"}, // the desk and the commands also need the effective history, which is not public
 	{"record", "internal/recbody"},   // recbody reads record/jcs values, and is not public
 	{"internal"},

@@ -30,6 +30,7 @@ func VerifyCommand() *cli.Command {
 		Description: "Needs only the file and a trust policy: no network, account or node.\n" +
 			"Given a folder, it checks every *.mileproof below it in parallel and prints one row per file.\n" +
 			"Given a receipt from a desk (*.milereceipt), it checks and prints the event that the desk recorded.\n" +
+			"Given two receipts, it also compares them, and exits with 1 if they conflict.\n" +
 			"Exit status: 0 verified (whatever the mileage verdict), 1 not verified, 2 the check could not be run.",
 		Flags: []cli.Flag{
 			command.PolicyFlag, command.JSONFlag, command.UnitFlag, dashboardFlag, leaseFlag, membersFlag,
@@ -49,6 +50,9 @@ func VerifyCommand() *cli.Command {
 func runVerify(c *cli.Context) error {
 	if c.Bool("schema") {
 		return command.Write(c, "-", render.Schema())
+	}
+	if receipts := readReceiptPair(c.Args().Slice()); receipts != nil {
+		return compareReceipts(c, receipts)
 	}
 	args, err := command.Operands(c, 1, 1, "one proof file")
 	if err != nil {

@@ -3,12 +3,16 @@ package histories
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/milepost-log/milepost/certs/fault"
+	"github.com/milepost-log/milepost/certs/files"
 	"github.com/milepost-log/milepost/cmd/milepost/internal/command"
 	"github.com/milepost-log/milepost/desk"
+	"github.com/milepost-log/milepost/internal/locale"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/verify"
 )
 
@@ -20,28 +24,76 @@ type receiptResult struct {
 	Receipt  *desk.Receipt `json:"receipt,omitempty"`
 }
 
-// verifyReceipt verifies the receipt for an event that a desk recorded off-log. It prints the receipt's content only
-// if verification succeeds.
-func verifyReceipt(c *cli.Context, data []byte, opt verify.Options) error {
+func checkReceipt(data []byte, opt verify.Options) receiptResult {
 	report, err := desk.VerifyReceipt(data, opt)
-	result := receiptResult{Verified: err == nil, Receipt: report}
 	if err != nil {
-		result.Code, result.Reason = fault.Code(err), err.Error()
+		return receiptResult{Code: fault.Code(err), Reason: err.Error()}
 	}
-	switch {
-	case c.Bool("json"):
+	return receiptResult{Verified: true, Receipt: report}
+}
+
+// text includes the receipt's content only if it is verified.
+func (r receiptResult) text() string {
+	if r.Verified {
+		return r.Receipt.Text()
+	}
+	return fmt.Sprintf("NOT VERIFIED: %s [%s]\n", r.Reason, r.Code)
+}
+
+func printReceipts(c *cli.Context, result any, text string, passed bool) error {
+	if c.Bool("json") {
 		enc := json.NewEncoder(c.App.Writer)
 		enc.SetIndent("", "  ")
 		if err := enc.Encode(result); err != nil {
 			return err
 		}
-	case result.Verified:
-		fmt.Fprint(c.App.Writer, report.Text())
-	default:
-		fmt.Fprintf(c.App.Writer, "NOT VERIFIED: %s [%s]\n", result.Reason, result.Code)
+	} else {
+		fmt.Fprint(c.App.Writer, text)
 	}
-	if !result.Verified {
+	if !passed {
 		return fault.Refuse(command.ErrShown)
 	}
 	return nil
+}
+
+// verifyReceipt verifies the receipt for an event that a desk recorded off-log.
+func verifyReceipt(c *cli.Context, data []byte, opt verify.Options) error {
+	result := checkReceipt(data, opt)
+	return printReceipts(c, result, result.text(), result.Verified)
+}
+
+// readReceiptPair returns nil unless the paths name exactly two readable receipts.
+func readReceiptPair(paths []string) (pair [][]byte) {
+	if len(paths) != 2 {
+		return nil
+	}
+	for _, path := range paths {
+		data, err := files.Read(path, verify.MaxFile)
+		if err != nil || !desk.IsReceipt(data) {
+			return nil
+		}
+		pair = append(pair, data)
+	}
+	return pair
+}
+
+// comparison is the output of `verify --json` for two receipts.
+type comparison struct {
+	Receipts [2]receiptResult `json:"receipts"`
+	Relation receipt.Relation `json:"relation,omitempty"` // absent unless both are verified
+}
+
+func compareReceipts(c *cli.Context, pair [][]byte) error {
+	opt, err := verifyOptions(c)
+	if err != nil {
+		return err
+	}
+	a, b := checkReceipt(pair[0], opt), checkReceipt(pair[1], opt)
+	result, text := comparison{Receipts: [2]receiptResult{a, b}}, a.text()+"\n"+b.text()
+	if a.Verified && b.Verified {
+		result.Relation = receipt.Compare(a.Receipt, b.Receipt)
+		text += fmt.Sprintf("\n%s: %s\n",
+			strings.ToUpper(string(result.Relation)), locale.English.Text("receipt."+string(result.Relation), nil))
+	}
+	return printReceipts(c, result, text, result.Relation != "" && result.Relation != receipt.Conflict)
 }

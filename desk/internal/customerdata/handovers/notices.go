@@ -11,10 +11,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/privacy"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
 	"github.com/milepost-log/milepost/desk/internal/register/customers"
+	"github.com/milepost-log/milepost/internal/receipt"
 )
 
 // Notice asks a recipient to delete its copies of a customer's data.

@@ -1,14 +1,16 @@
 package receipts
 
 import (
+	"cmp"
+	"crypto/rand"
 	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/milepost-log/milepost/certs/fault"
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/record"
 )
 
@@ -27,6 +29,31 @@ func Record(tx *store.Tx, event audit.Event, customer int64, facts ...receipt.Fa
 		return 0, err
 	}
 	return id, addLeaf(tx, storedEvent{Event: event, id: id}, customer, facts)
+}
+
+// Revision places an event in the history of a document.
+type Revision struct {
+	Document string // the document's number; empty if it has none
+	Previous int64  // receipt of the previous revision; 0 for the first
+	Earlier  int    // number of earlier revisions; needed only if their receipts may state no revision
+}
+
+// Revise is like Record, but the receipt identifies the document and its revision, and commits to the previous one.
+func Revise(tx *store.Tx, event audit.Event, customer int64, r Revision, facts ...receipt.Fact) (int64, error) {
+	var hash []byte
+	var content string
+	if r.Previous != 0 {
+		if err := tx.Get(`SELECT hash, content FROM event_leaves WHERE event = ?`, r.Previous).Scan(&hash, &content); err != nil {
+			return 0, err
+		}
+	}
+	previous := receipt.DecodeEvent(content)
+	return Record(tx, event, customer, append([]receipt.Fact{
+		{Name: receipt.DocumentFact, Value: r.Document},
+		{Name: receipt.IDFact, Value: cmp.Or(receipt.Value(previous, receipt.IDFact), rand.Text())},
+		{Name: receipt.RevisionFact, Value: strconv.FormatInt(max(receipt.Revision(previous), int64(r.Earlier))+1, 10)},
+		{Name: receipt.PreviousFact, Value: fmt.Sprintf("%x", hash)},
+	}, facts...)...)
 }
 
 // Content returns the facts of a receipt by name. The caller checks the permission.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/platform/store/storetest"
+	"github.com/milepost-log/milepost/internal/receipt"
 )
 
 func TestEveryEventJoinsOneBatchAndSurvivesErasureAsAHash(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/audit"
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
+	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 )
 
@@ -231,8 +232,8 @@ func (s *Service) Reallocate(ctx context.Context, by authz.Principal, id int64, 
 // are owed again.
 func (s *Service) ReversePayment(ctx context.Context, by authz.Principal, id int64) error {
 	return s.withdraw(ctx, by, id, func(tx *store.Tx, p PaymentDetail) error {
-		seller := p.Account.Seller
-		return s.pay(tx, by, validPayment{paid: seller.Amount(-p.Retained), Entry: Entry{
+		seller, revision := p.Account.Seller, receipts.Revision{Previous: p.Receipt, Earlier: 1}
+		return s.pay(tx, by, validPayment{revision: revision, paid: seller.Amount(-p.Retained), Entry: Entry{
 			Kind: PaymentKind, Day: seller.today(tx.Now()), Reference: p.Reference, Amount: p.Retained, Reverses: id,
 			customer: p.customer,
 		}})

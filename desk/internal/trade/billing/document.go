@@ -10,10 +10,10 @@ import (
 
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
 	"github.com/milepost-log/milepost/desk/internal/trade/ubl"
 	"github.com/milepost-log/milepost/desk/internal/workshop/work"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 

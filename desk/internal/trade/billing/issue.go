@@ -255,7 +255,8 @@ func (s *Service) insert(tx *store.Tx, d *Document, key, prefix string, event au
 	}
 	d.Number = fmt.Sprintf("%s-%05d", series, sequence)
 	event.Subject = "invoice/" + d.Number
-	if d.Receipt, err = receipts.Record(tx, event, d.Customer, d.redacted().facts()...); err != nil {
+	d.Receipt, err = receipts.Revise(tx, event, d.Customer, receipts.Revision{Document: d.Number}, d.redacted().facts()...)
+	if err != nil {
 		return err
 	}
 	d.ID, err = store.Value[int64](tx, `INSERT INTO invoices

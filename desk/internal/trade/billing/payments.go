@@ -15,8 +15,8 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/form"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/internal/receipt"
 	"github.com/milepost-log/milepost/internal/scalar"
 )
 
@@ -96,8 +96,9 @@ func fieldError(field string, message i18n.Message) error { return form.Errors{f
 // validPayment is a payment that is ready to be posted.
 type validPayment struct {
 	Entry
-	paid    scalar.Amount
-	invoice Document // zero if the payment is not for a particular invoice
+	paid     scalar.Amount
+	invoice  Document          // zero if the payment is not for a particular invoice
+	revision receipts.Revision // set for a reversal, which revises its payment
 }
 
 func (in Payment) resolve(tx *store.Tx) (p validPayment, err error) {
@@ -167,7 +168,7 @@ func (s *Service) pay(tx *store.Tx, by authz.Principal, p validPayment) (err err
 		}
 	}
 	event := audit.Event{Account: by.Account, Action: "payment.recorded", Subject: customerSubject(p.customer)}
-	p.Receipt, err = receipts.Record(tx, event, p.customer,
+	p.Receipt, err = receipts.Revise(tx, event, p.customer, p.revision,
 		receipt.Fact{Name: "invoice", Value: p.invoice.Number},
 		receipt.Fact{Name: "date", Value: p.Day},
 		receipt.Fact{Name: "reference", Value: p.Reference},

@@ -9,16 +9,16 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts"
-	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/webhooks"
 	"github.com/milepost-log/milepost/desk/internal/trade/parts"
+	"github.com/milepost-log/milepost/internal/receipt"
 )
 
 // commit saves a new revision of an order, with its receipt, notification and webhook event.
 func (op operation) commit(o *Order, action string) error {
 	o.Revision++
 	o.advance()
-	event, err := op.record(action, o.source(), o.Client, o.facts())
+	event, err := op.record(action, o.source(), o.Number(), o.Client, o.Events, o.facts())
 	if err != nil {
 		return err
 	}
@@ -37,9 +37,14 @@ func (op operation) commit(o *Order, action string) error {
 	return errors.Join(save(op.tx, o), op.Notify(op.tx, notice), change.Publish(op.tx))
 }
 
-func (op operation) record(action, subject string, client int64, stated facts) (Event, error) {
+// record issues the receipt for the revision that follows the earlier events of an order or request.
+func (op operation) record(action, subject, number string, client int64, earlier []Event, stated facts) (Event, error) {
+	revision := receipts.Revision{Document: number, Earlier: len(earlier)}
+	if len(earlier) > 0 {
+		revision.Previous = earlier[len(earlier)-1].Receipt
+	}
 	event := audit.Event{Account: op.by.Account, Action: action, Subject: subject}
-	id, err := receipts.Record(op.tx, event, client, stated...)
+	id, err := receipts.Revise(op.tx, event, client, revision, stated...)
 	return Event{At: op.tx.Now(), Action: action, Receipt: id}, err
 }
 
@@ -75,12 +80,21 @@ func (o *Order) facts() (f facts) {
 		f.add(prefix+"name", l.Name)
 		f.add(prefix+"vin", l.VIN)
 		f.addCount(prefix+"quantity", l.Quantity)
+		f.add(prefix+"unit", l.Unit)
+		f.add(prefix+"earliest", l.Earliest)
 		f.add(prefix+"price", o.Amount(l.Price).String())
 		if !o.State.Undecided() && o.State != Cancelled {
 			f.add(prefix+"promised", l.Promised)
 		}
 		f.addCount(prefix+"shipped", l.Shipped)
 		f.addCount(prefix+"cancelled", l.Cancelled)
+	}
+	for i, s := range o.Shipments {
+		prefix := fmt.Sprintf("shipment.%d.", i+1)
+		f.add(prefix+"date", s.Day)
+		f.add(prefix+"tracking", s.Tracking)
+		f.add(prefix+"invoice", s.InvoiceNumber)
+		f.add(prefix+"payment_due", s.Due)
 	}
 	f.add("fee", o.Amount(o.Fee).String())
 	f.add("net", o.Total().String())

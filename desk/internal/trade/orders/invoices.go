@@ -44,7 +44,7 @@ func (op operation) invoice(o *Order, index int, received map[int]int64) error {
 		draft.Key, draft.Reissue, draft.Delivered = fmt.Sprint(draft.Key, "/", shipment.Invoice), true, day.Add(12*time.Hour)
 	}
 	invoice, err := op.Billing.Issue(op.tx, op.by.Account, draft)
-	shipment.Invoice = invoice.ID
+	shipment.Invoice, shipment.InvoiceNumber, shipment.Due = invoice.ID, invoice.Number, invoice.Due
 	return err
 }
 

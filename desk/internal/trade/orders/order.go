@@ -104,6 +104,9 @@ type Shipment struct {
 	Lines     []ShippedLine `json:"lines"`   // in the same sequence as the lines of the invoice; see Omitted
 	Invoice   int64         `json:"invoice"` // ID of the latest invoice; 0 if nothing was charged
 	Delivered bool          `json:"delivered"`
+
+	InvoiceNumber string `json:"invoice_number,omitempty"`
+	Due           string `json:"due,omitempty"` // of the invoice
 }
 
 // ShippedLine is the part of an order line that one shipment contains.

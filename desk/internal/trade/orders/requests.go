@@ -327,7 +327,7 @@ func (op operation) commitRequest(r *Request, action string) error {
 	if !r.Due.IsZero() {
 		f.add("due", r.Due.Format(time.RFC3339))
 	}
-	event, err := op.record(action, r.source(), r.Client, f)
+	event, err := op.record(action, r.source(), r.Number(), r.Client, r.Events, f)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package receipt
 
 import (
+	"encoding/hex"
 	"fmt"
 	"strings"
 	"time"
@@ -26,6 +27,7 @@ type Report struct {
 	Outside     *render.Outside   `json:"outside"`             // outside witnesses and timestamps of the anchor's history
 	Timestamp   *render.Timestamp `json:"timestamp,omitempty"` // RFC 3161 timestamp of the anchor
 	outsideText string
+	hash        string // the event's leaf hash, in hex
 }
 
 // Verify checks a receipt. The error code is "inclusion" if the anchor does not commit to this event. Other codes
@@ -47,7 +49,7 @@ func Verify(data []byte, opt verify.Options) (*Report, error) {
 	}
 	return &Report{
 		Outside: render.OutsideJSON(history), Timestamp: render.TimestampAt(history, anchor.Index),
-		outsideText: render.OutsideText(history),
+		outsideText: render.OutsideText(history), hash: hex.EncodeToString(LeafHash(r.EventSalt, r.Event)),
 
 		Facts: DecodeEvent(r.Event), Member: anchor.Author.Name, LegalName: anchor.Author.LegalName,
 		Origin: history.Origin, LogIndex: anchor.Index, RecordedBy: time.UnixMilli(anchor.Time).UTC(),
