@@ -45,9 +45,9 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	b.Wait(`document.getElementById("km").value === "84310" && !document.querySelector("#warnings *")`)
 	b.Fill("[name=work0]", "Yearly service")
 	b.Fill("[name=price0]", "312.40")
-	b.Click("button[name=more]")
-	b.Wait(`document.activeElement.name === "work2"`)
-	b.Fill("[name=work2]", "Left door painted")
+	b.Click(b.Button(msg("visit.add_line")))
+	b.Wait(`document.activeElement.name === "work1"`)
+	b.Fill("[name=work1]", "Left door painted")
 
 	// A large transparent PNG is scaled down onto white. The draft and its photo survive a reload.
 	var transparent bytes.Buffer
@@ -55,7 +55,7 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 	b.Upload("#photos [type=file]", "sketch.png", transparent.Bytes())
 	b.Wait(`document.querySelector("#attachments img") && document.getElementById("visit").dataset.kept`)
 	b.Open(b.Eval("location.pathname"))
-	b.Wait(`document.querySelector("[name=work2]").value === "Left door painted"`)
+	b.Wait(`document.querySelector("[name=work1]").value === "Left door painted"`)
 	source := b.Eval(`document.querySelector("#attachments img").getAttribute("src")`)
 	photo, _, err := image.Decode(strings.NewReader(ada.Get(source).HTML))
 	desktest.Must(t, err)

@@ -211,6 +211,9 @@ func TestRecallWorkIsClaimedFromItsOrder(t *testing.T) {
 	p.support.Get(claim).Shows(msg("claim.decide.amount", "amount", "310.00 EUR"), "26V-014").Lacks("Wipers")
 	takeStep(p.support, claim, "decide", "line0", "no", "reason", "other", "why", "Done already.")
 	p.clerk.Get(claim).Link(msg("claim.amend")).URL(order.Path + "/amend")
+	p.clerk.Get(claim).Lacks(msg("claim.charged_to_customer"))
+	p.clerk.Post(order.Path+"/amend", p.clerk.Get(order.Path+"/amend").Form("editor", "do", "amend", "reason", "Refused", "pay0", "customer"))
+	p.clerk.Get(claim).Shows(msg("claim.charged_to_customer")).Lacks(msg("claim.amend"))
 	p.clerk.WaitFor("/claims", msg("case.state.refused"))
 	claims := storetest.Read(t, p.garage.DB, func(tx *store.Tx) ([]readmodel.Claim, error) {
 		return readmodel.ClaimsOfOrder(tx, p.clerk.Principal, desktest.Lyon, p.vin, number)

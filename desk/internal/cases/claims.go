@@ -155,8 +155,7 @@ func (a *Area) orderClaims(r *ui.Request, order *visits.Visit) (workshop.OrderPa
 		amounts := figureCells(claim.Claimed, claim.Approved, claim.Paid)
 		panel.Table.Rows = append(panel.Table.Rows, append([]ui.Cell{state}, amounts...))
 	}
-	claimable := slices.ContainsFunc(order.Done(),
-		func(job work.Job) bool { return job.Pay == "warranty" || job.Pay == "campaign" })
+	claimable := slices.ContainsFunc(order.Done(), work.Job.Claimable)
 	if len(claims) == 0 && claimable && order.Work() != nil && r.Principal.Can(authz.OpenCases) {
 		panel.Action = ui.Link{
 			Label: i18n.M("claims.order.file"), URL: vehicles.Path(order.Vehicle) + "/open/claim?visit=" + order.ID,

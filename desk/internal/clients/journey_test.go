@@ -122,10 +122,13 @@ func (j *journey) sell() {
 	desktest.Must(j.t, j.openLink(link))
 
 	j.Cluster.Enter(desktest.Turin, "ownership.changed/1", j.vin, `{"kind":"sale"}`)
-	for _, path := range []string{car, car + "/proof", car + "/report", car + "/book", "/repairs/" + j.order} {
+	for _, path := range []string{car, car + "/proof", car + "/report", car + "/book"} {
 		if status := b.Eval(fmt.Sprintf(`fetch(%q).then((r) => r.status)`, path)); status != "403" && status != "404" {
 			j.t.Errorf("after the sale, %s has status %s", path, status)
 		}
+	}
+	if status := b.Eval(fmt.Sprintf(`fetch(%q).then((r) => r.status)`, "/repairs/"+j.order)); status != "200" {
+		j.t.Errorf("after the sale, the seller's own order has status %s", status)
 	}
 	if err := j.openLink(link); !strings.HasPrefix(fault.Code(err), "grant_") {
 		j.t.Errorf("after the sale, the buyer's link gives %s: %v", fault.Code(err), err)

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"errors"
+	"net/http"
 	"net/url"
 	"slices"
 
@@ -57,12 +58,13 @@ func describeRepair(r *ui.Request, order *visits.Visit) openRepair {
 	if !repair.CanDecide && (preparing || !r.Principal.Can(authz.ViewInvoices)) {
 		return repair
 	}
-	// Once there has been an estimate, further work appears only when the workshop asks for its approval.
-	shown := func(job work.PricedJob) bool {
-		return job.Payer() == work.Customer && (!job.Standing.Open() || !order.Asked || order.AwaitsAnswer())
+	// Once there has been an estimate, changes appear only when the workshop asks for their approval.
+	sheet := order.Sheet
+	if order.Asked && !order.AwaitsAnswer() {
+		sheet = sheet.AsDecided()
 	}
-	repair.Jobs = slices.DeleteFunc(order.Priced(), func(job work.PricedJob) bool { return !shown(job) })
-	repair.Bill, repair.Estimate = order.Sum(shown), order.Estimate()
+	repair.Jobs = slices.DeleteFunc(sheet.Priced(), func(job work.PricedJob) bool { return job.Payer() != work.Customer })
+	repair.Bill, repair.Estimate = sheet.Bill(), sheet.Estimate()
 	return repair
 }
 
@@ -72,16 +74,23 @@ type repairView struct {
 	Decisions []workshop.Activity
 	Chosen    url.Values // the choices of a rejected answer
 	Error     i18n.Message
+	Owned     bool // the user still has access to the vehicle
 }
 
-func (p vehiclePages) repair(r *ui.Request) error { return p.renderRepair(r, nil) }
+func (p vehiclePages) repair(r *ui.Request) error {
+	return p.renderRepair(r, http.StatusOK, i18n.Message{})
+}
 
-func (p vehiclePages) renderRepair(r *ui.Request, problems form.Errors) error {
+func (p vehiclePages) renderRepair(r *ui.Request, status int, problem i18n.Message) error {
 	order, err := p.SelfService.Repair(r.Context(), r.Principal, r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	view := repairView{openRepair: describeRepair(r, order), Chosen: r.PostForm, Error: problems[""]}
+	view := repairView{openRepair: describeRepair(r, order), Error: problem}
+	if status != http.StatusConflict {
+		view.Chosen = r.PostForm
+	}
+	view.Owned = r.Principal.RequireVehicle(authz.UsePortal, order.Vehicle) == nil
 	if r.Principal.Can(authz.ViewInvoices) || r.Principal.Can(authz.RequestService) {
 		decisions, err := p.SelfService.Decisions(r.Context(), order)
 		if err != nil {
@@ -97,7 +106,7 @@ func (p vehiclePages) renderRepair(r *ui.Request, problems form.Errors) error {
 			view.Decisions = append(view.Decisions, workshop.DescribeEvent(decision))
 		}
 	}
-	return r.Render(ui.FormStatus(problems), r.Page("portal-repair", vehicleSection(r), i18n.M("portal.repair.title")), view)
+	return r.Render(status, r.Page("portal-repair", vehicleSection(r), i18n.M("portal.repair.title")), view)
 }
 
 func (p vehiclePages) decide(r *ui.Request) error {
@@ -108,7 +117,10 @@ func (p vehiclePages) decide(r *ui.Request) error {
 	answer.Note = ""
 	err := p.SelfService.Decide(r.Context(), r.Principal, id, answer)
 	if problems, ok := errors.AsType[form.Errors](err); ok {
-		return p.renderRepair(r, problems)
+		return p.renderRepair(r, ui.FormStatus(problems), problems[""])
+	}
+	if errors.Is(err, visits.ErrEstimateChanged) {
+		return p.renderRepair(r, http.StatusConflict, visits.ErrEstimateChanged.Message)
 	}
 	if err != nil {
 		return err

@@ -42,6 +42,8 @@ func (p documentPage) Render(r *ui.Request, errs form.Errors) error {
 	view.Payments = allocationTable(d.Seller, allocations, false)
 	if id := d.RepairOrder(); id != "" && r.Principal.Can(authz.EnterVisits) {
 		view.OrderPath = "/visit/" + id
+	} else if id != "" && r.Principal.Can(authz.UsePortal) && d.Kind() == billing.InvoiceKind && len(d.Creditable()) > 0 {
+		view.OrderPath = "/repairs/" + id
 	}
 	if id := d.PartsOrder(); id != "" && d.RestrictedUntil == "" && r.Principal.Can(parts.ViewParts) {
 		view.PartsPath = orders.Path(ui.WholeNumber(id))

@@ -25,6 +25,7 @@ func (p visitPages) beginAmendment(r *ui.Request) error {
 
 func (p visitPages) amend(r *ui.Request) error {
 	a := visits.Amendment{Edit: readEdit(r), Reason: r.PostFormValue("reason"), Preview: !r.Posted("amend")}
+	a.Late = r.PostForm.Has("late")
 	a.ID = r.PathValue("id")
 	blocked, err := p.Visits.Amend(r.Context(), r.Principal, a)
 	if err != nil {

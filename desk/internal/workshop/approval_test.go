@@ -89,6 +89,10 @@ func TestAnotherNameAtCheckIn(t *testing.T) {
 	// Marc buys the car. Odile's open order stays hers, and he is not added twice.
 	bought := g.checkIn(append(marc, "role", "owner")...)
 	g.odile.Try("/cars/" + g.vin).Lacks("50,000")
+	g.sendEstimate(driven)
+	g.odile.Get("/").URL("^" + inPortal(driven) + "$")
+	g.odile.Post(inPortal(driven), g.odile.Get(inPortal(driven)).Form("estimate", "decision", "approve"))
+	g.odile.Try(inPortal(bought)).WantStatus(http.StatusNotFound)
 	g.finish(driven)
 	g.invoice(driven).Shows("Odile").Lacks("Marc")
 	if first, second := g.order(paid).Customer, g.order(bought).Customer; first != second || first == g.odile.Principal.Client {
@@ -99,4 +103,24 @@ func TestAnotherNameAtCheckIn(t *testing.T) {
 	g.record(bought, "decision", "approve", "channel", "counter").Shows(msg("work.standing.agreed"))
 	g.ada.SaveVisit(editForm(g.ada, bought, "customer", "Odi", "known", fmt.Sprint(g.odile.Principal.Client), "role", "payer")).
 		Shows("Odile", msg("work.standing.undecided"))
+}
+
+func TestADiscountIsPartOfTheApproval(t *testing.T) {
+	t.Parallel()
+	g := openGarage(t)
+	order := g.checkIn("work0", "Clutch", "price0", "500", "discount0", "10%", "work1", "Goodwill", "price1", "-50")
+	g.ada.Try(order + "/review").Shows(msg("work.error.negative"))
+	g.sendEstimate(order).WantStatus(http.StatusUnprocessableEntity)
+	g.ada.SaveVisit(editForm(g.ada, order, "work1", "", "price1", ""))
+	g.sendEstimate(order)
+	repair := inPortal(order)
+	g.odile.Post(repair, g.odile.Get(repair).Shows(msg("portal.repair.approve", "amount", "540.00 EUR")).Form("estimate", "decision", "approve"))
+
+	// Until she is asked again, the customer sees the job at the price that she approved.
+	g.ada.SaveVisit(editForm(g.ada, order, "discount0", "")).Shows(msg("work.standing.exceeded"))
+	g.odile.Get(repair).Lacks("600.00").Labelled(msg("visit.total")).ShowsExactly("540.00 EUR")
+	g.ada.SaveVisit(editForm(g.ada, order, "discount0", "50"))
+	g.finish(order)
+	g.invoice(order).Shows("540.00 EUR").Row(msg("billing.discount_on"), "50.00 EUR")
+	g.wantLogged("Clutch/customer")
 }

@@ -38,7 +38,8 @@ func TestFromBookingToInvoiceInTwelveClicks_Long(t *testing.T) {
 	click("#finish")
 	click(`a[href$="/invoice"]`)
 	click(b.Button(msg("billing.repair.issue")))
-	b.See(msg("billing.title.invoice"), "1,164.00 EUR")
+	b.Wait(`location.pathname.startsWith("/invoices/")`)
+	b.See("1,164.00 EUR")
 	if clicks > 12 {
 		t.Errorf("the service took %d clicks", clicks)
 	}
@@ -51,7 +52,8 @@ func TestFromBookingToInvoiceInTwelveClicks_Long(t *testing.T) {
 	b.Click(b.Button(msg("repair.amend.save")))
 	b.Click(`a[href$="/invoice"]`)
 	b.Click(b.Button(msg("billing.repair.reissue")))
-	b.See(msg("billing.title.invoice"), "202.80 EUR")
+	b.Wait(`location.pathname.startsWith("/invoices/") && document.readyState === "complete"`)
+	b.See("202.80 EUR")
 	order := b.Eval(`document.querySelector('.heading a[href^="/visit/"]').pathname`)
 	b.As(g.odile)
 	b.Open(inPortal(order))

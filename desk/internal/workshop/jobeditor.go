@@ -134,7 +134,8 @@ type conflictView struct {
 // fieldLabels names the values whose label is not "repair." and the field's name.
 var fieldLabels = map[string]string{
 	"work": "work.job", "pay": "visit.payer", "part": "work.included_parts", "rate": "work.rate", "price": "work.price",
-	"vat": "work.vat", "number": "work.part_number", "name": "work.part_name", "quantity": "work.quantity",
+	"discount": "work.discount",
+	"vat":      "work.vat", "number": "work.part_number", "name": "work.part_name", "quantity": "work.quantity",
 	"vin": "visit.vin", "km": "repair.mileage", "order": "visit.order", "plate": "visit.plate", "customer": "visit.customer",
 	"phone": "visit.phone", "known": "visit.customer", "role": "visit.customer", "purpose": "repair.title",
 	"next_day": "repair.next.day", "next_km": "vehicle.next_service", "km_after": "repair.odometer.after",

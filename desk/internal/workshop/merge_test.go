@@ -64,7 +64,8 @@ func TestEditsAfterClosingWaitForAnAmendment(t *testing.T) {
 	g.ada.Get("/").Shows(msg("repair.late"))
 	g.wantLogged("Front pads/customer")
 
-	g.amend(order).Lacks(msg("repair.late")).Row("Timing belt", "160.00 EUR")
+	g.amend(order).Shows(msg("repair.late.confirm.error"), "Timing belt")
+	g.amend(order, "late", "yes").Lacks(msg("repair.late")).Row("Timing belt", "160.00 EUR")
 	g.wantLogged("Front pads/customer", "Timing belt/customer")
 	g.ada.Get(order + "/invoice").Shows(msg("billing.repair.unapproved"))
 }

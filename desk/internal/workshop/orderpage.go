@@ -87,17 +87,6 @@ func (v savedVisitView) NextStep() string {
 	return "review"
 }
 
-// LateJobs names the jobs that the late edits add or describe differently.
-func (v savedVisitView) LateJobs() i18n.Message {
-	var jobs []i18n.Message
-	for _, job := range v.Late.FilledJobs() {
-		if stored := v.Job(job.ID); stored == nil || stored.Work != job.Work || stored.PartNumbers() != job.PartNumbers() {
-			jobs = append(jobs, i18n.Raw(job.Work))
-		}
-	}
-	return i18n.Join(jobs...)
-}
-
 func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Errors) error {
 	review, err := p.Visits.LookUp(r.Context(), r.Principal, v)
 	if err != nil {

@@ -41,6 +41,7 @@ func TestPackagesTakePartsFromStock(t *testing.T) {
 	second := g.checkIn("work0", "lube service")
 	g.ada.Get(second).Row("Oil filter", msg("repair.supply.short"))
 	wantOil(20, 10)
+	g.ada.SaveVisit(editForm(g.ada, second, "number0_0", "OIL")).Lacks("Oil filter", "12.00") // the price follows the number
 	g.record(second, "decision", "decline", "channel", "phone")
 	wantOil(20, 5)
 	g.finish(first)

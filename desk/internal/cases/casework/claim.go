@@ -43,7 +43,7 @@ func (s *Service) prepareClaim(ctx context.Context, r Request, o *opening) (err 
 	}
 	o.order = o.visit.Order
 	for _, line := range o.visit.PricedDone() {
-		if line.Pay == "warranty" || line.Pay == "campaign" {
+		if line.Claimable() {
 			o.lines = append(o.lines, initialLine{
 				work: line.Work, parts: line.PartNumbers(), hours: line.Hours, operation: line.Operation,
 				campaign: line.Campaign, amount: line.Net,

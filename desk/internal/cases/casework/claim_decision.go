@@ -237,10 +237,12 @@ func (c *caseFile) requestDocuments() *action {
 }
 
 func (c *caseFile) decideClaimAppeal(steps []cases.Possible) *action {
+	outcome := appealOutcomeField()
+	outcome.Options[0].Label = i18n.M("claim.appeal.granted")
 	return &action{
 		Spec: form.Spec{
 			Name: "decide", Title: c.task(steps[0]), Facts: claimFacts(c.history, c.Case, c.printer),
-			Fields: slices.Concat([]form.Field{appealOutcomeField()}, c.decisionFields(false), []form.Field{reasonsField}),
+			Fields: slices.Concat([]form.Field{outcome}, c.decisionFields(false), []form.Field{reasonsField}),
 			Submit: i18n.M("case.decide"), Footnote: i18n.M("claim.appeal.partly"),
 		},
 		build: c.buildAppealDecision,

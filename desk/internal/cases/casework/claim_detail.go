@@ -8,8 +8,10 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/authz"
 	"github.com/milepost-log/milepost/desk/internal/platform/i18n"
 	"github.com/milepost-log/milepost/desk/internal/platform/readmodel"
+	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
+	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
 )
@@ -52,8 +54,12 @@ func (s *Service) describeClaim(ctx context.Context, c *caseFile) (*ClaimDetail,
 		if i < len(c.money.inForce.lines) {
 			line.Approved = c.money.inForce.lines[i]
 		}
+		charged := order != nil && chargedToCustomer(order, body)
+		if charged {
+			d.Warnings = append(d.Warnings, i18n.M("claim.charged_to_customer", "work", line.Work, "order", order.Order))
+		}
 		if mayClaim && c.money.isReduced(c.money.inForce, i) {
-			if order != nil && c.State != "appealed" {
+			if order != nil && c.State != "appealed" && !charged {
 				line.AmendURL = "/visit/" + url.PathEscape(order.ID) + "/amend"
 			}
 			if len(c.Decisions) == 1 && c.Decisions[0].Outcome == "approved" {
@@ -63,6 +69,16 @@ func (s *Service) describeClaim(ctx context.Context, c *caseFile) (*ClaimDetail,
 		d.Lines = append(d.Lines, line)
 	}
 	return d, nil
+}
+
+// chargedToCustomer reports whether the order's customer pays for a claimed line. A line whose description matches no
+// job counts as charged if the order has no work for the manufacturer at all.
+func chargedToCustomer(order *visits.Visit, line jcs.Value) bool {
+	jobs := order.Done()
+	if i := slices.IndexFunc(jobs, func(job work.Job) bool { return search.Same(job.Work, line.Get("correction").Str) }); i >= 0 {
+		return jobs[i].Payer() == work.Customer
+	}
+	return len(order.Bill().Jobs) > 0 && !slices.ContainsFunc(jobs, work.Job.Claimable)
 }
 
 // orderOf returns the repair order whose number the member's own claim states, or nil.

@@ -10,6 +10,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/receipts/receipt"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 )
@@ -36,11 +37,12 @@ func (s *Service) ApproveWithinLimit(tx *store.Tx, order *visits.Visit) error {
 		Estimate: order.EstimateKey(), All: work.Approved, Channel: visits.ByLimit,
 		Facts: []receipt.Fact{{Name: "limit", Value: limit.String()}},
 	}, "fleet.approved")
-	if err != nil {
+	vehicle, errVehicle := clientaccounts.IfOwned(tx, client, order.Vehicle)
+	if err = errors.Join(err, errVehicle); err != nil {
 		return err
 	}
 	return s.Notify.Post(tx, notify.Event{
-		Client: client, Vehicle: order.Vehicle, Kind: notify.Business, Topic: order.ID, State: total.String(),
+		Client: client, Vehicle: vehicle, Kind: notify.Business, Topic: order.ID, State: total.String(),
 		Message: i18n.M("fleet.approved", "amount", total, "limit", limit),
 		Path:    fmt.Sprintf("/receipts/%d", id), Permission: authz.ViewInvoices,
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/platform/notify"
 	"github.com/milepost-log/milepost/desk/internal/platform/search"
 	"github.com/milepost-log/milepost/desk/internal/platform/store"
+	"github.com/milepost-log/milepost/desk/internal/register/clientaccounts"
 	"github.com/milepost-log/milepost/desk/internal/register/vehicles"
 	"github.com/milepost-log/milepost/desk/internal/workshop/visits"
 	"github.com/milepost-log/milepost/internal/scalar"
@@ -82,13 +83,14 @@ func (s *Service) OpenRepairs(ctx context.Context, by authz.Principal, after str
 		}
 		page, err := store.List(tx, scan, store.Query{
 			Select: "o.id, coalesce(r.plate, ''), coalesce(v.name, '')",
-			From: `visits AS o INDEXED BY visits_open CROSS JOIN client_vehicles AS owned ON owned.vin = o.vehicle
-				LEFT JOIN vehicles AS v ON v.vin = o.vehicle
-				LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = owned.customer`,
+			From: `visits AS o INDEXED BY visits_open LEFT JOIN vehicles AS v ON v.vin = o.vehicle
+				LEFT JOIN client_vehicles AS owned ON owned.vin = o.vehicle
+				LEFT JOIN registrations AS r ON r.vehicle = v.id AND r.customer = owned.customer AND owned.customer = o.customer`,
 			Where: `(state = 'open' OR stage IN ('booked', 'ready')) AND stage NOT IN ('', 'collected', 'cancelled')
-				AND owned.customer = ? AND o.created_at >= owned_from AND coalesce(v.owner_changed_at, 0) <= owned.since
-				AND ` + visits.OfClientSQL("owned.customer", "observed > 0"),
-			Args: []any{by.Client}, Key: []string{"(stage <> 'awaiting_approval')", "o.id"},
+				AND (o.customer IN (SELECT id FROM customers WHERE id = ? OR merged_into = ?) OR owned.customer = ?
+					AND o.created_at >= owned_from AND coalesce(v.owner_changed_at, 0) <= owned.since
+					AND ` + visits.OfClientSQL("owned.customer", "observed > 0") + `)`,
+			Args: []any{by.Client, by.Client, by.Client}, Key: []string{"(stage <> 'awaiting_approval')", "o.id"},
 			After: after, Limit: openRepairsPerPage,
 		})
 		for i := 0; err == nil && i < len(page.Items); i++ {
@@ -149,9 +151,18 @@ func recordEvent(tx *store.Tx, by authz.Principal, action, vin string) error {
 
 // Repair returns one of the user's repair orders. It returns store.ErrNotFound if the order belongs to someone else.
 func (s *Service) Repair(ctx context.Context, by authz.Principal, id string) (*visits.Visit, error) {
-	order, err := store.Read(ctx, s.DB, func(tx *store.Tx) (*visits.Visit, error) { return visits.Find(tx, id) })
-	if err != nil {
+	var client int64
+	order, err := store.Read(ctx, s.DB, func(tx *store.Tx) (order *visits.Visit, err error) {
+		if client, err = visits.OwnClient(tx, id); err != nil {
+			return nil, err
+		}
+		return visits.Find(tx, id)
+	})
+	if err = cmp.Or(by.Require(authz.UsePortal), err); err != nil {
 		return nil, err
+	}
+	if client != 0 && client == by.Client {
+		return order, nil
 	}
 	history, err := s.history(ctx, by, authz.UsePortal, order.Vehicle)
 	switch {
@@ -206,9 +217,13 @@ func (s *Service) NotifyProgress(tx *store.Tx, order *visits.Visit) error {
 	if err != nil {
 		return err
 	}
+	vehicle, err := clientaccounts.IfOwned(tx, customer, order.Vehicle)
+	if err != nil {
+		return err
+	}
 	message := DescribeProgress(order.Progress)
 	return s.Notify.Post(tx, notify.Event{
-		Client: customer, Vehicle: order.Vehicle, Kind: notify.Repair, Topic: order.ID,
+		Client: customer, Vehicle: vehicle, Kind: notify.Repair, Topic: order.ID,
 		State: string(order.Stage) + " " + order.Expected + order.Time, Message: message, Path: RepairPath(order.ID),
 	})
 }

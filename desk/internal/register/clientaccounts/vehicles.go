@@ -24,6 +24,14 @@ func Of(tx *store.Tx, vin string) (int64, error) {
 	return store.Value[int64](tx, `SELECT coalesce((SELECT customer FROM client_vehicles WHERE vin = ?), 0)`, vin)
 }
 
+// IfOwned returns the VIN if the vehicle is assigned to the client, and otherwise "".
+func IfOwned(tx *store.Tx, client int64, vin string) (string, error) {
+	if current, err := Of(tx, vin); err != nil || current != client {
+		return "", err
+	}
+	return vin, nil
+}
+
 // Assign gives a client access to a vehicle, and ends any other client's access. The caller checks the permission.
 func Assign(tx *store.Tx, by authz.Principal, client int64, vin string) error {
 	if current, err := Of(tx, vin); err != nil || current == client {

@@ -28,6 +28,8 @@ type Line struct {
 	// Measure is a quantity that is not whole, in hundredths. Quantity is then 1, and the line is credited as a whole.
 	Measure int64  `json:"measure,omitempty"`
 	Rate    *int64 `json:"rate,omitempty"` // replaces the document's VAT rate
+	// Discount marks a reduction on the work that Description names.
+	Discount bool `json:"discount,omitempty"`
 }
 
 // Count returns the supplied quantity.
@@ -43,6 +45,9 @@ func (l Line) Total() int64 {
 
 // Title describes what was supplied.
 func (l Line) Title() i18n.Message {
+	if l.Discount {
+		return i18n.M("billing.discount_on", "work", l.Description)
+	}
 	if l.Unit == work.Hour && l.Item == "" {
 		return i18n.M("billing.labour", "work", l.Description)
 	}

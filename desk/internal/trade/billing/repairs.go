@@ -49,6 +49,8 @@ func repairLines(v *visits.Visit) (lines []Line) {
 			switch {
 			case charge.Included():
 				continue
+			case charge.Kind == work.Discount:
+				line.Discount = true
 			case charge.Kind == work.PartCharge && charge.Name == "":
 				line.Description = charge.Number
 			case charge.Kind == work.PartCharge:

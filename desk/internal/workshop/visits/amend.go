@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -28,6 +29,7 @@ type Amendment struct {
 	Edit
 	Reason  string
 	Preview bool // only show the form again
+	Late    bool // the user accepts the order's late edits, which the form includes
 }
 
 // BeginAmendment returns a closed order as the amendment's form first shows it, which includes any late edits.
@@ -56,14 +58,19 @@ func (s *Service) Amend(ctx context.Context, by authz.Principal, a Amendment) (b
 		return nil, nil // a repeated request
 	}
 	review, err := s.Review(ctx, by, proposed)
-	if err != nil || a.Preview {
-		return review, err
+	if err != nil {
+		return nil, err
+	}
+	if review.Amended = stored; a.Preview {
+		return review, nil
 	}
 	review.checkRecalls(stored.Sheet)
 	review.checkPrices(by, proposed.Sheet)
 	switch a.Reason = work.SingleLine(a.Reason); {
 	case len(conflicts) > 0, stored.Late != nil && a.Revision != revision:
 		review.Errors[""] = i18n.M("repair.error.amended_meanwhile")
+	case stored.Late != nil && !a.Late:
+		review.Errors["late"] = i18n.M("repair.late.confirm.error")
 	case unchanged:
 		review.Errors[""] = i18n.M("repair.error.no_change")
 	case a.Reason == "":
@@ -140,7 +147,7 @@ func (v *Visit) billKey() string {
 	for _, job := range v.Bill().Jobs {
 		key += fmt.Sprintf("%q %d\n", job.Work, job.VATRate)
 		for _, c := range job.Charges {
-			key += fmt.Sprintf("%q %q %d %s %v\n", c.Number, c.Name, c.Quantity, c.Unit, c.Price)
+			key += fmt.Sprintf("%s %q %q %d %s %v\n", c.Kind, c.Number, c.Name, c.Quantity, c.Unit, c.Price)
 		}
 	}
 	return key
@@ -189,4 +196,22 @@ func sameJobs(a, b jcs.Value) bool {
 	return slices.EqualFunc(recbody.LinesOf(a), recbody.LinesOf(b), func(a, b recbody.Line) bool {
 		return a.Correction == b.Correction && a.Pay == b.Pay && a.Hours100 == b.Hours100
 	})
+}
+
+// LateJobs names the jobs that the late edits add, change or remove.
+func (v *Visit) LateJobs() (names []string) {
+	if v.Late == nil {
+		return nil
+	}
+	for _, job := range v.Late.FilledJobs() {
+		if stored := v.Job(job.ID); stored == nil || !maps.Equal(jobBaseline(everything, *stored), jobBaseline(everything, job)) {
+			names = append(names, job.Work)
+		}
+	}
+	for _, job := range v.Jobs {
+		if v.Late.Job(job.ID) == nil {
+			names = append(names, job.Work)
+		}
+	}
+	return names
 }

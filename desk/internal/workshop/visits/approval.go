@@ -208,12 +208,13 @@ func (v *Visit) checkCurrent(tx *store.Tx, answer Answer) (repeated bool, err er
 	repeated, err = store.Value[bool](tx, `SELECT EXISTS (SELECT 1 FROM visit_events WHERE visit = ? AND token = ?)`,
 		v.ID, answer.token())
 	if err == nil && !repeated {
-		err = errEstimateChanged
+		err = ErrEstimateChanged
 	}
 	return repeated, err
 }
 
-var errEstimateChanged = i18n.NewError("desk_conflict", i18n.M("repair.error.estimate_changed"))
+// ErrEstimateChanged reports an answer to an estimate that is no longer current.
+var ErrEstimateChanged = i18n.NewError("desk_conflict", i18n.M("repair.error.estimate_changed"))
 
 // decide applies a valid answer, and adds it to the trail with one receipt for all its jobs.
 func (v *Visit) decide(tx *store.Tx, answer Answer, action string) (receiptID int64, err error) {

@@ -35,11 +35,20 @@ func OfClientSQL(client, readable string) string {
 		ELSE ` + client + ` = (SELECT coalesce(merged_into, id) FROM customers WHERE id = o.customer) END`
 }
 
+// ownClient selects the portal client in whose name the order o is.
+const ownClient = `(SELECT k.customer FROM customers c JOIN clients k ON k.customer = coalesce(c.merged_into, c.id)
+	WHERE c.id = o.customer)`
+
+// OwnClient returns the portal client in whose name an order is, or 0. That client sees it even after a sale.
+func OwnClient(tx *store.Tx, id string) (int64, error) {
+	return store.Value[int64](tx, `SELECT coalesce(`+ownClient+`, 0) FROM visits o WHERE id = ?`, id)
+}
+
 // ClientOf returns the portal client who may see an order, or 0. See OfClientSQL.
 func ClientOf(tx *store.Tx, id string) (int64, error) {
-	return store.Value[int64](tx, `SELECT coalesce(max(owned.customer), 0)
-		FROM visits o JOIN client_vehicles owned ON vin = vehicle
-		WHERE o.id = ? AND owned_from <= created_at AND `+OfClientSQL("owned.customer", "observed > 0"), id)
+	return store.Value[int64](tx, `SELECT coalesce(max(coalesce(`+ownClient+`,
+		(SELECT customer FROM client_vehicles owned WHERE vin = o.vehicle AND owned_from <= o.created_at
+			AND `+OfClientSQL("owned.customer", "observed > 0")+`))), 0) FROM visits o WHERE id = ?`, id)
 }
 
 // Orders returns a page of a client's repair orders for a vehicle that were created since the given time, newest
@@ -97,7 +106,8 @@ func (s *Service) Book(tx *store.Tx, booking Booking) error {
 	v.Revision, v.Vehicle, v.VIN = 1, booking.Vehicle, booking.Vehicle
 	v.Day, v.Clock, v.Notes = booking.Day, booking.Time, multiLine(booking.Request)
 	v.BookedBy, v.Customer = booking.Client, booking.Client
-	if err := errors.Join(s.fillRates(tx, &v.Sheet), s.register(tx, authz.Principal{}, v)); err != nil {
+	v.VehicleName, err = store.Value[string](tx, `SELECT coalesce(max(name), '') FROM vehicles WHERE vin = ?`, v.Vehicle)
+	if err := errors.Join(err, s.fillRates(tx, &v.Sheet), s.register(tx, authz.Principal{}, v)); err != nil {
 		return err
 	}
 	return s.advanceForClient(tx, booking.Account, v, Progress{Stage: Booked, Expected: booking.Day, Time: booking.Time})

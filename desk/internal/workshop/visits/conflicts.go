@@ -36,7 +36,7 @@ func (c Conflict) Field() string {
 func (c Conflict) Acceptable(v *Visit) bool { return c.Key != mileageKey || v.ReadingID == 0 }
 
 func (c Conflict) visibleTo(by authz.Principal) bool {
-	if field := c.Field(); field == "price" || slices.Contains(rateFields, field) {
+	if field := c.Field(); field == "price" || field == "discount" || slices.Contains(rateFields, field) {
 		return by.Can(authz.ViewPrices)
 	}
 	return !slices.Contains(contactFields, c.Key) || by.Can(authz.EditCustomers)

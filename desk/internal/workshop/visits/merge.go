@@ -290,7 +290,7 @@ func (m *merger) job(stored *work.Job, mine work.Job, row int) {
 		target, number := &stored.Lines[at], stored.Lines[at].Number
 		m.fields(mine.ID, key, target.Fields(), line.Fields(), func(name string) string { return work.LineField(name, row, i) })
 		if target.Number != number {
-			if target.Delivered = false; !m.by.Can(authz.ViewPrices) && number != "" {
+			if target.Unlist(); !m.by.Can(authz.ViewPrices) && number != "" {
 				target.Price = "" // the hidden price was another part's
 			}
 		}

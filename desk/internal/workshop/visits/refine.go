@@ -81,9 +81,12 @@ func (s *Service) expand(tx *store.Tx, settings setup.Settings, v *Visit, job *w
 		if err != nil {
 			return err
 		}
-		line.Number, line.Name, line.Unit = part.Number, cmp.Or(line.Name, part.Name), part.Unit
+		if line.Number, line.Unit = part.Number, part.Unit; line.Name == "" {
+			line.Name, line.ListedName = part.Name, part.Name
+		}
 		if line.Price == "" {
 			line.Price = strings.TrimSuffix(part.Price.String(), " "+v.Currency)
+			line.ListedPrice = line.Price
 		}
 		job.Lines[i] = line
 	}

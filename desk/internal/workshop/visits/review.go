@@ -40,6 +40,7 @@ type Review struct {
 	KeyUnknown bool // the log would refuse the user's signature
 
 	Context
+	Amended *Visit // the stored order, if the review is of an amendment
 
 	numberTaken bool
 	known       []string // the customer's contact details

@@ -22,6 +22,7 @@ const (
 type Decision struct {
 	Verdict Verdict       `json:"verdict,omitempty"`
 	Gross   scalar.Amount `json:"gross,omitzero"` // the job's price with VAT at that time
+	Net     scalar.Amount `json:"net,omitzero"`
 	Work    string        `json:"work,omitempty"` // the job's description at that time
 }
 
@@ -67,7 +68,7 @@ func (p PricedJob) standing() Standing {
 	case verdict == Approved, verdict == Overridden:
 		return Exceeded
 	case !p.Incomplete && p.Gross.Hundredths <= 0:
-		return NotNeeded // free work, or a discount
+		return NotNeeded // free work
 	}
 	return Undecided
 }
@@ -80,11 +81,27 @@ func (s Sheet) Agreed() Bill {
 	return s.Sum(func(p PricedJob) bool { return p.Payer() == Customer && !p.Standing.Open() })
 }
 
+// AsDecided returns the sheet without the changes about which the customer has not been asked: it omits undecided jobs,
+// and a job that has become dearer has only its decided price.
+func (s Sheet) AsDecided() Sheet {
+	priced := s.Priced()
+	s.Jobs = nil
+	for _, job := range priced {
+		decision := job.Decision
+		if !job.Standing.Open() {
+			s.Jobs = append(s.Jobs, job.Job)
+		} else if job.Standing == Exceeded && !decision.Net.IsZero() {
+			s.Jobs = append(s.Jobs, Job{ID: job.ID, Work: decision.Work, Price: decision.Net.String(), VAT: job.VAT, Decision: decision})
+		}
+	}
+	return s
+}
+
 // HasDeclined reports whether the customer has refused any job.
 func (s Sheet) HasDeclined() bool { return slices.ContainsFunc(s.Jobs, Job.Declined) }
 
 // Decide records a verdict on a job at its current price.
 func (s *Sheet) Decide(job PricedJob, verdict Verdict) {
-	s.Job(job.ID).Decision = Decision{Verdict: verdict, Gross: job.Gross, Work: job.Work}
+	s.Job(job.ID).Decision = Decision{Verdict: verdict, Gross: job.Gross, Net: job.Net, Work: job.Work}
 	s.Asked = s.Asked || verdict == Approved || verdict == Declined
 }

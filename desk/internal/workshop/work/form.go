@@ -20,7 +20,7 @@ type Field struct {
 func (j *Job) Fields() []Field {
 	return []Field{
 		{"work", &j.Work, false}, {"pay", &j.Pay, false}, {"hours", &j.Hours, false}, {"part", &j.Part, false},
-		{"rate", &j.Rate, true}, {"price", &j.Price, true}, {"vat", &j.VAT, true},
+		{"rate", &j.Rate, true}, {"price", &j.Price, true}, {"vat", &j.VAT, true}, {"discount", &j.Discount, true},
 		{"campaign", &j.Campaign, false}, {"operation", &j.Operation, false}, {"origin", &j.Origin, false},
 		{"ecu", &j.ControlUnit, false}, {"version", &j.Version, false},
 	}
@@ -94,7 +94,7 @@ func ParseJobs(values url.Values) (jobs []Job) {
 // PriceFields returns the names of the posted fields that hold a price.
 func PriceFields(values url.Values) (names []string) {
 	for name := range values {
-		if strings.HasPrefix(name, "price") {
+		if strings.HasPrefix(name, "price") || strings.HasPrefix(name, "discount") {
 			names = append(names, name)
 		}
 	}

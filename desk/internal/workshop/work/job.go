@@ -49,7 +49,7 @@ type Sheet struct {
 	redacted []PricedJob // the result of Priced after Redact
 }
 
-// Job is one piece of work. It costs its labour, its fixed price and its parts together.
+// Job is one piece of work. It costs its labour, its fixed price and its parts together, less its discount.
 type Job struct {
 	ID   string `json:"id,omitempty"` // unique within the order, and never reused
 	Work string `json:"work,omitempty"`
@@ -61,6 +61,8 @@ type Job struct {
 	Part  string `json:"part,omitempty"`  // the parts that Price includes, separated by commas
 	Lines []Line `json:"parts,omitempty"`
 	VAT   string `json:"vat,omitempty"` // replaces Sheet.VAT
+	// Discount is an amount, or a percentage of the job's other charges.
+	Discount string `json:"discount,omitempty"`
 
 	Campaign    string `json:"campaign,omitempty"`
 	Operation   string `json:"operation,omitempty"` // the manufacturer's operation code
@@ -83,11 +85,26 @@ type Line struct {
 	Unit     string `json:"unit,omitempty"`     // UN/ECE code; empty for pieces
 	Price    string `json:"price,omitempty"`    // of one unit
 
+	// ListedName and ListedPrice are the values that the catalogue filled in. They lapse with the part number.
+	ListedName  string `json:"listed_name,omitempty"`
+	ListedPrice string `json:"listed_price,omitempty"`
+
 	Delivered bool `json:"delivered,omitempty"` // a parts order has supplied it, so it is not taken from stock
 }
 
 // Empty reports whether nothing was entered in the line.
 func (l Line) Empty() bool { return l.Number+l.Name+l.Quantity+l.Price == "" }
+
+// Unlist forgets what belonged to the line's previous part number.
+func (l *Line) Unlist() {
+	if l.Name == l.ListedName {
+		l.Name = ""
+	}
+	if l.Price == l.ListedPrice {
+		l.Price = ""
+	}
+	l.ListedName, l.ListedPrice, l.Delivered = "", "", false
+}
 
 // Count returns the quantity in hundredths, or 0 if it is invalid.
 func (l Line) Count() int64 {
@@ -101,13 +118,16 @@ func (j Job) Blank() bool {
 }
 
 // Empty reports whether nothing was entered in the job.
-func (j Job) Empty() bool { return j.Blank() && j.Price == "" }
+func (j Job) Empty() bool { return j.Blank() && j.Price+j.Discount == "" }
 
 // FilledLines returns a copy of the lines without the empty ones.
 func (j Job) FilledLines() []Line { return slices.DeleteFunc(slices.Clone(j.Lines), Line.Empty) }
 
 // Payer returns Pay, or its default.
 func (j Job) Payer() string { return cmp.Or(j.Pay, Customer) }
+
+// Claimable reports whether the manufacturer pays for the job.
+func (j Job) Claimable() bool { return j.Pay == "warranty" || j.Pay == "campaign" }
 
 // Labour returns the hours worked.
 func (j Job) Labour() i18n.Hundredths {
@@ -140,10 +160,11 @@ func (j Job) Template() Job {
 }
 
 func (j *Job) clearPrices() {
-	j.Price, j.Rate, j.Decision.Gross = "", "", Decision{}.Gross
+	j.Price, j.Rate, j.Discount = "", "", ""
+	j.Decision = Decision{Verdict: j.Decision.Verdict, Work: j.Decision.Work}
 	j.Lines = slices.Clone(j.Lines)
 	for i := range j.Lines {
-		j.Lines[i].Price = ""
+		j.Lines[i].Price, j.Lines[i].ListedPrice = "", ""
 	}
 }
 

@@ -27,6 +27,7 @@ const (
 	LabourCharge ChargeKind = "labour"
 	FixedCharge  ChargeKind = "fixed"
 	PartCharge   ChargeKind = "part"
+	Discount     ChargeKind = "discount"
 )
 
 // Charge is an item of a job, as it appears on an estimate or invoice.
@@ -41,6 +42,9 @@ type Charge struct {
 
 	field string // name of the form field that lacks a value
 }
+
+// Counted reports whether the charge has a quantity and a unit price.
+func (c Charge) Counted() bool { return c.Kind == LabourCharge || c.Kind == PartCharge }
 
 // Included reports whether the charge is labour that the job's fixed price covers.
 func (c Charge) Included() bool {
@@ -113,6 +117,9 @@ func (s Sheet) price(job Job, row int) PricedJob {
 			}, line.Price)
 		}
 	}
+	if job.Discount != "" {
+		add(Charge{Kind: Discount, Quantity: 100, field: JobField("discount", row)}, s.discount(job.Discount, p.known))
+	}
 	_, validHours := parseHundredths(job.Hours, maxHours)
 	if p.Incomplete = p.Incomplete || !validHours; !p.Incomplete {
 		p.Net = p.known
@@ -121,6 +128,21 @@ func (s Sheet) price(job Job, row int) PricedJob {
 	p.Gross, _ = p.Net.Add(scale(p.Net, p.VATRate, 100_00))
 	p.Standing = p.standing()
 	return p
+}
+
+// discount returns the negative price that a typed discount on a sum has, or "" if it is invalid.
+func (s Sheet) discount(typed string, sum scalar.Amount) string {
+	typed = strings.TrimLeft(typed, "-−")
+	amount, ok := s.parsePrice(typed)
+	if strings.HasSuffix(typed, "%") {
+		var percent int64
+		percent, ok = ParsePercent(typed)
+		amount = scale(cmp.Or(sum, scalar.Amount{Currency: s.Currency}), percent, 100_00)
+	}
+	if amount.Hundredths = -amount.Hundredths; !ok || amount.IsZero() {
+		return ""
+	}
+	return amount.String()
 }
 
 // IncludesVAT reports whether the prices were entered with their VAT.
@@ -201,6 +223,14 @@ func (s Sheet) Missing() form.Errors {
 				problems[charge.field] = i18n.M("work.error.no_price")
 			}
 		}
+		// A separate credit could be removed without a new approval. Logged ones are from programs or earlier releases.
+		if job.Net.Hundredths < 0 && job.Commitment == "" {
+			field := JobField("price", job.Row)
+			if job.Discount != "" {
+				field = JobField("discount", job.Row)
+			}
+			problems[field] = i18n.M("work.error.negative")
+		}
 		if !customer || job.Net.IsZero() {
 			continue
 		}
@@ -233,6 +263,9 @@ func (s Sheet) Invalid() form.Errors {
 		}
 		if _, ok := s.parsePrice(job.Price); !ok {
 			problems[JobField("price", row)] = i18n.M("form.invalid_amount")
+		}
+		if job.Discount != "" && s.discount(job.Discount, scalar.Amount{}) == "" {
+			problems[JobField("discount", row)] = i18n.M("work.error.discount")
 		}
 		for i, line := range job.Lines {
 			if line.Count() == 0 {

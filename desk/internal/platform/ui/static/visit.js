@@ -39,14 +39,14 @@ if (document.getElementById('visit')) {
   };
 
   // applyButton shows the result of a button without discarding text that was typed in the meantime.
-  const applyButton = (page, button) => {
+  const applyButton = (page, button, typedSince) => {
     if (button.name === 'km') {
       document.getElementById('km').value = button.value;
       document.getElementById('km').focus();
     } else if (button.name === 'expand') {
       const filled = page.getElementById(button.value)?.querySelectorAll('input, select') ?? [];
       document.getElementById(button.value).querySelectorAll('input, select').forEach((field, i) => {
-        if (filled[i] && !field.value) field.value = filled[i].value;
+        if (filled[i] && (!field.value || !typedSince)) field.value = filled[i].value;
       });
     }
   };
@@ -76,7 +76,7 @@ if (document.getElementById('visit')) {
     if (!updated) return;
     form.elements.revision.value = updated.elements.revision.value;
     if (editsSent === edits) form.dataset.kept = 'yes';
-    if (button) applyButton(page, button);
+    if (button) applyButton(page, button, editsSent !== edits);
     // A warning that appears after Save was pressed must not count as seen.
     if (!deferredSubmit) {
       const marked = [...document.querySelectorAll('[data-live]')].map((region) => region.id);
