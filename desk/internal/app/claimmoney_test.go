@@ -22,6 +22,7 @@ import (
 	"github.com/milepost-log/milepost/node/documents"
 	"github.com/milepost-log/milepost/record"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify/buyer"
 )
 
 func euros(hundredths int64) string {
@@ -363,4 +364,28 @@ func TestClaimMoneyAddsUp(t *testing.T) {
 			t.Errorf("%s's totals are %v, want %v after some appeal and payment", u.Name, sums, want)
 		}
 	}
+}
+
+func TestWithdrawnRecallWorkReachesBuyerAndManufacturer(t *testing.T) {
+	t.Parallel()
+	p := startParties(t)
+	addRecalledVehicle(p.log, p.vin)
+	order := p.clerk.CheckIn(p.vin, "48,210", "work0", "Booster", "price0", "310", "pay0", "campaign", "campaign0", "26V-014")
+	buyerSeesRecall := func() bool {
+		return slices.ContainsFunc(p.buyersAnswer().Beside, func(fact buyer.Beside) bool { return fact.Code == "recall_open" })
+	}
+	if buyerSeesRecall() {
+		t.Error("the buyer sees a recall that was carried out")
+	}
+	form := p.clerk.Get(order.Path).Link(msg("claims.order.file")).Attr("href")
+	claim := takeStep(p.clerk, form, "claim", "broken", "Recall.", "file:photo", string(desktest.JPEG(t, 30, 20))).Path
+	p.support.Get(claim).Lacks(msg("claim.work_removed"))
+
+	visit := entryOf(t, p.log, p.vin, "service.visit/1")
+	confirmRecord(p.clerk, fillCorrection(p.clerk, "withdraw", p.vin, visit, "reason", "work_not_done"))
+	if !buyerSeesRecall() {
+		t.Error("the buyer does not see that the recall is open again")
+	}
+	p.support.WaitFor(claim, msg("claim.work_removed"))
+	p.clerk.Get(order.Path + "/invoice").Shows(msg("repair.history.removed"))
 }

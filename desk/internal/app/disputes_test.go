@@ -90,6 +90,8 @@ func TestDisputeIsAppealed(t *testing.T) {
 	waitForTask(author, msg("case.task.dispute.appealed"))
 	takeStep(author, dispute, "appeal", "why", "The photo was ignored.", "file:examination", evidencePDF)
 	waitForTask(appeals, msg("case.task.dispute.appeal_decided"))
+	takeStep(appeals, dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "upheld", "reasons", "Both are right.").
+		Shows(msg("dispute.appeal.mismatch"))
 	takeStep(appeals, dispute, "decide", "found0", "actual", "found1", "actual", "outcome", "granted",
 		"reasons", "See the photo.").
 		Lacks(msg("case.next.mine"), msg("case.next.others")).Shows(finding("dispute.finding.actual"))

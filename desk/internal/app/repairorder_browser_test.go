@@ -66,7 +66,7 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.Fill("[name=order]", "OR-1")
 	b.Fill("[name=work0]", "Yearly service")
 	b.Click("button[name=recall]")
-	b.Wait(`document.activeElement.name === "work1"`)
+	b.Wait(`document.querySelector("[name=campaign1]")?.value === "26V-014"`)
 	b.Click("[name=op][value=OIL-1]")
 	b.Click("#review")
 	b.See(msg("repair.reminder.plan", "operations", "AIR-2"))

@@ -18,7 +18,7 @@ type savedVisitView struct {
 	orderView
 	Heading      i18n.Message
 	Problem      i18n.Message // why a button had no effect
-	Correction   i18n.Message // see visits.Service.Correction
+	Correction   i18n.Message // how the vehicle's history differs from the order
 	ProgressForm form.View
 	Activity     []Activity
 	Panels       []OrderPanel
@@ -105,6 +105,11 @@ func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Er
 			view.Problem = problems["stage"]
 		}
 	}
+	for _, recall := range review.Recalls {
+		if recall.AwaitsReopening && v.Work() != nil && v.HasRecall(recall.Campaign) && view.Correction.IsZero() {
+			view.Correction = i18n.M("repair.recall.awaits_reopening", "number", recall.Campaign)
+		}
+	}
 	view.Refusal, _ = errors.AsType[*i18n.Error](v.Outcome.Err())
 	for _, file := range v.Attachments {
 		if file.State != attachments.Erased && !slices.Contains(v.UnsentFiles(), file) {
@@ -121,6 +126,9 @@ func (p visitPages) renderSaved(r *ui.Request, v *visits.Visit, problems form.Er
 	}
 	for _, source := range p.OrderPanels {
 		panel, errPanel := source(r, v)
+		if !view.Correction.IsZero() {
+			panel.Action = ui.Link{} // nothing is claimed for work that the history does not confirm
+		}
 		if err = errors.Join(err, errPanel); len(panel.Table.Rows) > 0 || panel.Action.URL != "" {
 			view.Panels = append(view.Panels, panel)
 		}

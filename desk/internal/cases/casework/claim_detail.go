@@ -14,6 +14,7 @@ import (
 	"github.com/milepost-log/milepost/desk/internal/workshop/work"
 	"github.com/milepost-log/milepost/internal/rectype"
 	"github.com/milepost-log/milepost/record/jcs"
+	"github.com/milepost-log/milepost/verify"
 )
 
 // ClaimDetail is the part of a case's page that only a warranty claim has.
@@ -41,6 +42,9 @@ func (s *Service) describeClaim(ctx context.Context, c *caseFile) (*ClaimDetail,
 		d.Figures = &c.money.Figures
 	}
 	d.Warnings = slices.DeleteFunc([]i18n.Message{Warning(c.money.Figures), duplicateWarning(c.related)}, i18n.Message.IsZero)
+	if c.workWasRemoved() {
+		d.Warnings = append(d.Warnings, i18n.M("claim.work_removed", "order", c.opening().Get("order_no").Str))
+	}
 	order, err := s.orderOf(ctx, c)
 	if err != nil {
 		return nil, err
@@ -69,6 +73,21 @@ func (s *Service) describeClaim(ctx context.Context, c *caseFile) (*ClaimDetail,
 		d.Lines = append(d.Lines, line)
 	}
 	return d, nil
+}
+
+// workWasRemoved reports whether the claimed order's visit was withdrawn or struck out, and has not been logged again.
+func (c *caseFile) workWasRemoved() (removed bool) {
+	for _, result := range c.history.Results {
+		r := result.Record
+		if r == nil || r.Type != rectype.ServiceVisit || r.Author != c.By.Member ||
+			r.Body.Get("order_no").Str != c.opening().Get("order_no").Str {
+			continue
+		}
+		if removed = c.history.Meaning.Effective.Version(verify.Hex(r.Hash), r) == nil; !removed {
+			break
+		}
+	}
+	return removed
 }
 
 // chargedToCustomer reports whether the order's customer pays for a claimed line. A line whose description matches no

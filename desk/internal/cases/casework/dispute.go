@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"bytes"
 	"net/url"
 	"slices"
 	"time"
@@ -169,12 +170,28 @@ func (c *caseFile) decideDispute(steps []cases.Possible) *action {
 		}
 		reasons, errs := in.reasons()
 		entry := c.entry(recordType, jcs.Field{Name: "findings", Value: jcs.Array(findings...)}, reasons)
+		if onAppeal && !c.outcomeMatches(in.text("outcome"), findings) {
+			return invalid("outcome", i18n.M("dispute.appeal.mismatch"))
+		}
 		if onAppeal {
 			entry.Body = entry.Body.With("outcome", jcs.Text(in.text("outcome")))
 		}
 		entry.Letters = letter("decision", in.text("reasons"))
 		return []submit.Entry{entry}, errs
 	}}
+}
+
+// outcomeMatches reports whether an appeal's outcome agrees with its findings. Upholding a decision repeats its
+// findings, and any other outcome changes a finding or a corrected mileage.
+func (c *caseFile) outcomeMatches(outcome string, findings []jcs.Value) bool {
+	first := c.Decisions[0]
+	changed := slices.ContainsFunc(findings, func(f jcs.Value) bool {
+		return first.Finding[f.Get("target").Str] != f.Get("finding").Str
+	})
+	if outcome == "upheld" {
+		return !changed
+	}
+	return changed || !bytes.Equal(jcs.Array(findings...).Bytes(), c.bodyOf(first.Hash).Get("findings").Bytes())
 }
 
 // findingHint explains the findings on an entry that does more than state a fact.
