@@ -70,24 +70,25 @@ func TestCheckInWithABrowser_Long(t *testing.T) {
 		window.fetch = (url, init) => url.endsWith("/papers") ? held.then(() => send(url, init)) : send(url, init);
 	}`)
 	b.Upload("#photos [type=file]", "dashboard.heic", []byte(heicHeader))
-	b.Fill("[name=order]", "OR-2")
+	b.Fill("[name=price1]", "0")
+	b.Fill("[name=vat]", "20")
 	b.Click("[name=separate]")
 	b.Click("#review")
 	b.See(msg("visit.files.wait"))
 	b.Eval("finishUpload()")
 	b.Click("[name=collected]")
 	b.Click("#finish")
-	b.See(msg("visit.accepted.hint"))
+	b.See(msg("visit.accepted"))
 	b.See(msg("visit.files.count", "count", "2"))
 	b.Inspect("visit-saved")
 	ada.Get("/").Lacks("AB-123-CD", msg("outbox.visit_draft"))
 
-	// Typing into a visit that was finished in another tab leads to a separate draft.
+	// Typing into a visit that was finished in another tab is stored for an amendment.
 	edit := ada.CheckIn(desktest.VIN(2), "5000").Path + "?go=on"
 	b.Open(edit)
 	ada.SaveVisit(ada.Get(edit).Form("editor", "work0", "Oil change"))
 	b.Fill("[name=work0]", "Timing belt")
-	b.See(msg("visit.conflict"))
-	b.Wait(`document.querySelector("[name=work0]").value === "Timing belt"`)
-	b.Inspect("visit-conflict")
+	b.See(msg("repair.late"))
+	b.See("Timing belt")
+	b.Inspect("visit-late")
 }

@@ -92,7 +92,6 @@ func TestWorkReachesTheOtherParties_Long(t *testing.T) {
 	b.visit(p.clerk, "/visit?vin="+p.vin, msg("visit.last", "mileage", "47,000 km"))
 	b.Click("[name=separate]")
 	b.Fill("#km", "47010")
-	b.Fill("[name=order]", "OR-2")
 	b.Fill("[name=work0]", "Instrument cluster")
 	b.Click("#odometer-work summary")
 	b.TabTo("[name=odometer]", i18n.M("repair.odometer.cluster_swapped").String()[:1])

@@ -23,7 +23,7 @@ var msg = desktest.Msg
 // waitingWork is text that each role's first page must show.
 var waitingWork = map[string][]string{
 	"reception": {
-		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("board.arrives_today"),
+		"AA-101-AA", "Camille Exemple", msg("repair.stage.awaiting_parts"), msg("board.arrives_at"),
 		msg("damage.today"),
 	},
 	"mechanic": {"Renault Scenic", msg("board.due_today")},

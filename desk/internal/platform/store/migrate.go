@@ -29,7 +29,7 @@ func (db *DB) migrate(ctx context.Context) error {
 }
 
 func (db *DB) migrateWith(ctx context.Context, files fs.FS) error {
-	connector, err := (&driver.SQLite{}).OpenConnector(db.uri())
+	connector, err := (&driver.SQLite{}).OpenConnector(uri(db.cfg.Path))
 	if err != nil {
 		return err
 	}

@@ -47,8 +47,7 @@ type Config struct {
 	// ReadOnly opens an existing database without migrating it, for example to back up a running desk.
 	ReadOnly bool
 
-	// Disposable leaves the file unencrypted and commits without waiting for the disk, so a power cut can destroy the
-	// database. Only the demo sets it.
+	// Disposable commits without waiting for the disk, so a power cut can destroy the database. Only the demo sets it.
 	Disposable bool
 
 	// Schema stops the migrations at that version, so that a test can add an earlier release's rows. 0 means the latest.
@@ -149,9 +148,6 @@ func (db *DB) deriveKeys() error {
 // write-ahead log as corrupt, which would lose the last transactions committed before a crash.
 func (db *DB) checkKey() error {
 	const signature = "SQLite format 3\x00"
-	if db.cfg.Disposable {
-		return nil
-	}
 	f, err := os.Open(db.cfg.Path)
 	if err != nil {
 		return fault.New("file", db.cfg.Path, "cannot open the database").Because(err)
@@ -188,13 +184,6 @@ func uri(path string) string {
 	return "file:" + escaped + "?vfs=xts&mode=rw&modeof=" + escaped
 }
 
-func (db *DB) uri() string {
-	if db.cfg.Disposable {
-		return strings.Replace(uri(db.cfg.Path), "?vfs=xts&", "?", 1)
-	}
-	return uri(db.cfg.Path)
-}
-
 // settings returns the statements that prepare a new connection.
 func (db *DB) settings(readOnly bool) string {
 	settings := fmt.Sprintf(`PRAGMA hexkey = '%x'; PRAGMA busy_timeout = %d;`, db.fileKey, busyTimeout.Milliseconds())
@@ -212,7 +201,7 @@ func (db *DB) settings(readOnly bool) string {
 
 func (db *DB) connect(connections int, readOnly bool) (*sql.DB, error) {
 	settings := db.settings(readOnly) + `PRAGMA temp_store = memory;`
-	pool, err := driver.Open(db.uri(), func(conn *sqlite3.Conn) error { return conn.Exec(settings) })
+	pool, err := driver.Open(uri(db.cfg.Path), func(conn *sqlite3.Conn) error { return conn.Exec(settings) })
 	if err != nil {
 		return nil, db.classify(err)
 	}
