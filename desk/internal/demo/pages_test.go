@@ -22,6 +22,7 @@ import (
 var unlinked = map[string][]string{
 	"reception": {
 		"/search?q=clio", "/search?q=zzzz", "/no-such-page", "/parts/warranty", "/orders?stage=waiting", "/orders?stage=finished",
+		"/orders?stage=not_invoiced",
 	},
 	"inspector":    {"/follow-ups"},
 	"fleet_client": {"/search?q=filter"},
@@ -30,7 +31,7 @@ var unlinked = map[string][]string{
 // notWalked matches the routes that are no pages, and the pages that need a secret from a mail or a provider. The
 // browser tests of their features inspect those pages.
 var notWalked = regexp.MustCompile(
-	`(/brand\.|/search/suggestions|/session|/calendar\.ics|/key|/file|/papers/|/documents/|/join|/reset|/sso|/unsubscribe)`)
+	`(/brand\.|/search/suggestions|/orders/parts|/session|/calendar\.ics|/key|/file|/papers/|/documents/|/join|/reset|/sso|/unsubscribe)`)
 
 // foundPage is a page that a role can reach by following links.
 type foundPage struct {
