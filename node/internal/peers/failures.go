@@ -117,9 +117,9 @@ func (t *Tracker) RecordCosign(id string, size uint64, err error) {
 	}
 }
 
-// wasUnavailable reports whether a peer failed to cosign only because it was down, slow, lagging or rotating its TLS
-// key. When such a peer returns, the leader starts a new cosigning round. Without that round, an idle log could
-// continue to report the peer's failure for up to an hour.
+// wasUnavailable reports whether a peer failed to cosign only because it was down, slow or lagging, or because either
+// node was rotating its TLS key. When such a peer returns, the leader starts a new cosigning round. Without that round,
+// an idle log could continue to report the peer's failure for up to an hour.
 func (t *Tracker) wasUnavailable(id string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -129,6 +129,8 @@ func (t *Tracker) wasUnavailable(id string) bool {
 	}
 	switch fault.Code(c.err) {
 	case "unreachable", "unknown", "overloaded", "behind", "stopping", "wrong_server_key":
+		return true
+	case "forbidden": // the peer had not yet applied the record that registers this node's new key
 		return true
 	}
 	return false
