@@ -92,3 +92,13 @@ func TestOrderNumbersAreUnique(t *testing.T) {
 		t.Errorf("the next order is %q", number)
 	}
 }
+
+func TestConflictingPricesAreNamed(t *testing.T) {
+	t.Parallel()
+	g := openGarage(t)
+	order := g.checkIn("work0", "Front pads", "price0", "120")
+	first, second := editForm(g.ada, order, "price0", "130"), editForm(g.ada, order, "price0", "140")
+	g.ada.SaveVisit(first)
+	g.ada.Post("/visit", second).WantStatus(http.StatusUnprocessableEntity).
+		Shows(msg("repair.conflict", "field", msg("work.price"), "value", "140", "stored", "130"))
+}
