@@ -40,7 +40,7 @@ func (r receiptResult) text() string {
 	return fmt.Sprintf("NOT VERIFIED: %s [%s]\n", r.Reason, r.Code)
 }
 
-func printReceipts(c *cli.Context, result any, text string, passed bool) error {
+func printReceipts[T receiptResult | comparison](c *cli.Context, result T, text string, passed bool) error {
 	if c.Bool("json") {
 		enc := json.NewEncoder(c.App.Writer)
 		enc.SetIndent("", "  ")

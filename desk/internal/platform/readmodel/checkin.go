@@ -25,7 +25,7 @@ type Recall struct {
 	Published string // leaf hash of the recall.published record
 	Last      string // leaf hash of the vehicle's latest record of the campaign
 
-	AwaitsReopening bool // see the function
+	AwaitsReopening bool // the log refuses a new remedy until the manufacturer reopens the recall
 
 	// Model.DescribeRecalls sets the following fields.
 	Component, Defect, Consequence, Remedy string

@@ -89,12 +89,12 @@ func DueClaims(tx *store.Tx, limit int) ([]DueClaim, error) {
 // Save stores the claim's figures. It does nothing if the claim has changed since DueClaims listed it. A claim with an
 // unknown amount is read again after the given delay, or only after its next change if the delay is 0.
 func (c DueClaim) Save(tx *store.Tx, status *cases.Status, figures Figures, again time.Duration) error {
-	var checkAt any
+	var checkAt time.Time
 	if again > 0 {
 		checkAt = tx.Now().Add(again)
 	}
 	unsettled := status.Open || figures.Outstanding.Amount.Hundredths > 0
-	return tx.Exec(`UPDATE claims SET opener = ?, state = ?, figures = ?, unsettled = ?, check_at = ?
+	return tx.Exec(`UPDATE claims SET opener = ?, state = ?, figures = ?, unsettled = ?, check_at = nullif(?, 0)
 		WHERE id = ? AND revision = ?`,
 		status.By.Member, status.State, store.JSON(&figures), unsettled, checkAt, c.ID, c.revision)
 }

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"context"
+	"database/sql"
 	"strconv"
 	"strings"
 	"time"
@@ -79,17 +80,19 @@ func (s *Service) Debts(ctx context.Context, by authz.Principal) (Debts, error) 
 // Search returns a page of the documents that the user may see and whose number matches a text. INV-2026-00012 matches
 // any start of that number, 2026-00012 and 12. An empty text matches all.
 func (s *Service) Search(ctx context.Context, by authz.Principal, text, after string) (store.Page[Document], error) {
-	return s.search(ctx, by, text, nil, after)
+	return s.search(ctx, by, text, sql.NullString{}, after)
 }
 
 // SearchAll is like Search, but a document also matches its order number, the start of its buyer's name, and the
 // bank's reference of a payment on it.
 func (s *Service) SearchAll(ctx context.Context, by authz.Principal, text, after string) (store.Page[Document], error) {
-	return s.search(ctx, by, text, tidy(text), after)
+	return s.search(ctx, by, text, sql.NullString{String: tidy(text), Valid: true}, after)
 }
 
-// search compares the fields other than the number with typed, which is a string, or nil to match none.
-func (s *Service) search(ctx context.Context, by authz.Principal, text string, typed any, after string) (store.Page[Document], error) {
+// search compares the fields other than the number with typed. A null value matches none of them.
+func (s *Service) search(
+	ctx context.Context, by authz.Principal, text string, typed sql.NullString, after string,
+) (store.Page[Document], error) {
 	if !mayView(by, by.Client) {
 		return store.Page[Document]{}, authz.ErrForbidden
 	}

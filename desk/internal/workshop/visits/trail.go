@@ -36,11 +36,6 @@ type Event struct {
 	token string // see Answer.token
 }
 
-// IsDecision reports whether the event is a customer's decision.
-func (e Event) IsDecision() bool {
-	return e.Kind == string(work.Approved) || e.Kind == string(work.Declined)
-}
-
 func optional(amount scalar.Amount) *scalar.Amount {
 	if amount.IsZero() {
 		return nil
